@@ -373,7 +373,8 @@ func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*bal
 		if err != nil || key == nil {
 			return nil, err
 		}
-		s.boxes[id] = &ballotBox{stream: s.stream, key: key, paddedSize: paddedBytes, ballots: map[string]*storedBallot{}}
+		s.boxes[id] = &ballotBox{stream: s.stream, key: key, paddedSize: paddedBytes}
+		s.boxes[id].reset()
 	}
 
 	return s.boxes[id], nil
@@ -401,33 +402,17 @@ func (s *Service) destroyBox(ctx context.Context, boxID string) error {
 // turnout returns how many people have taken part in a secret vote or a questionnaire; req.Decision is the id of
 // either. It also returns each requested participant's receipt, a hash that confirms that their ballot is stored. A
 // participant without a ballot gets an empty receipt.
-func (s *Service) turnout(
-	ctx context.Context, req *ballotsv1.TurnoutRequest,
-) (_ *ballotsv1.TurnoutResponse, err error) {
-	var box *ballotBox
-	voteOrQuestionnaire := aggregateRefByID(req.Workspace, req.Decision)
-	if voteOrQuestionnaire.Kind == aggregate.Decision {
-		_, box, err = s.loadVote(ctx, voteOrQuestionnaire)
-	} else {
-		_, box, err = s.loadQuestionnaire(ctx, voteOrQuestionnaire)
+func (s *Service) turnout(ctx context.Context, req *ballotsv1.TurnoutRequest) (*ballotsv1.TurnoutResponse, error) {
+	ref := aggregateRefByID(req.Workspace, req.Decision)
+	if ref.Kind == aggregate.Questionnaire {
+		return s.answerTurnout(ctx, ref, req.Participants)
 	}
+
+	_, box, err := s.loadVote(ctx, ref)
 	if err != nil || box == nil {
 		return &ballotsv1.TurnoutResponse{Receipts: make([]string, len(req.Participants))}, err
 	}
-
-	resp, err := box.turnout(ctx, req.Participants)
-	if err != nil || voteOrQuestionnaire.Kind == aggregate.Decision {
-		return resp, err
-	}
-
-	files, err := s.loadMirror(ctx, voteOrQuestionnaire, box)
-	if err != nil {
-		return nil, err
-	}
-	ownerless, err := files.ownerless(ctx)
-	resp.Ballots += uint32(len(ownerless))
-
-	return resp, err
+	return box.turnout(ctx, req.Participants)
 }
 
 // isQuestionnaire reports whether id identifies a questionnaire ("initiative:questionnaire") and not a decision

@@ -46,6 +46,7 @@ type ballotBox struct {
 	isCacheCurrent bool                     // true once all stored ballots have been read
 	lastSequence   uint64                   // stream sequence of the last message read or written
 	ballots        map[string]*storedBallot // the current ballot of each participant, without the choice
+	marks          map[string]answerMark    // the same entries, for the turnout of a questionnaire
 	closeCommand   *commandv1.Command       // the command that closed the box; nil while it is open
 }
 
@@ -53,7 +54,7 @@ type ballotBox struct {
 // hold b.mu.
 func (b *ballotBox) reset() {
 	b.isCacheCurrent, b.lastSequence = false, 0
-	b.ballots = map[string]*storedBallot{}
+	b.ballots, b.marks = map[string]*storedBallot{}, map[string]answerMark{}
 	b.closeCommand = nil
 }
 
@@ -94,6 +95,7 @@ func (b *ballotBox) readNewer(ctx context.Context, visit func(*storedBallot)) er
 // in the JetStream stream. The caller must hold b.mu.
 func (b *ballotBox) cacheBallot(ballot *storedBallot, sequence uint64) {
 	b.lastSequence = sequence
+	b.marks[ballot.Participant] = markOf(ballot, sequence)
 	b.ballots[ballot.Participant] = &storedBallot{ // Replaced has the receipts of earlier ballots
 		InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced,
 	}

@@ -209,7 +209,7 @@ func TestQuestionnaireSurvivesAKillAtEveryStep(t *testing.T) {
 	}})
 }
 
-// Two people outside the group answer with codes on paper, and one of them changes the answer.
+// Five members and two people outside the group answer with codes on paper, and one of them changes the answer.
 func TestQuestionnaire_CodesOnPaper(t *testing.T) {
 	t.Parallel()
 	s, open := startMeeting(t), scaleCommand(totalsOnly, askListed)
@@ -228,14 +228,16 @@ func TestQuestionnaire_CodesOnPaper(t *testing.T) {
 	noError(t, s.answerWithCode("#2", "two", "1"))
 	noError(t, s.answerWithCode("#2", "two", "5"))
 
+	s.issueAnswerCodes(t, participants[:5], participants[:5]...) // the code is the id
 	for i, respondent := range participants[:5] {
-		s.answerAll(t, strconv.Itoa(i+1), respondent)
+		wantRefusal(t, s.answer(newID(), respondent, "3"), "questionnaire/only-codes")
+		noError(t, s.answerWithCode(respondent, respondent, strconv.Itoa(i+1)))
 	}
 	wantRefusal(t, s.answer(newID(), participants[5], "1"), "questionnaire/not-asked")
 
 	result := s.closeAndRead(t)
 	wantCounts(t, result, 2, 1, 1, 1, 2)
-	wantEqual(t, "people who answered with a code", result.WithCode, 2)
+	wantEqual(t, "people who answered with a code", result.WithCode, 7)
 }
 
 // A thousand people answer, and a secret vote goes on beside them. `tavolo bench --only survey` measures the speed.

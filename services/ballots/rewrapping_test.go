@@ -19,9 +19,13 @@ func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	for i, voter := range participants[1:] {
 		must(s.cast(newID(), voter, []eventv1.Choice{yes, no}[i%2]))(t)
 	}
-	noError(t, s.sendAll(scaleCommand(wholeAnswers, askGroup)))
-	s.answerAll(t, "1", participants[:5]...)
-	s.issueAnswerCodes(t, participants[5:6], "one")
+	open := scaleCommand(wholeAnswers, askGroup)
+	open.WithCodes = true
+	noError(t, s.sendAll(open))
+	s.issueAnswerCodes(t, participants[:6], participants[:6]...) // the code is the id
+	for _, respondent := range participants[:5] {
+		noError(t, s.answerWithCode(respondent, respondent, "1"))
+	}
 
 	current.Become(vault.NewKEK(2, secondSecret, first))
 	noError(t, s.services[0].Rewrap(t.Context()))
@@ -33,7 +37,7 @@ func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	noError(t, s.start(serverOptions{kek: secondOnly}))
 	wantEqual(t, "answers that the new KEK opens", must(ballots.InspectAnswers(answersDir, secondOnly))(t)[folder].Opened, 5)
 
-	noError(t, s.answerWithCode(participants[5], "one", "1"))
+	noError(t, s.answerWithCode(participants[5], participants[5], "1"))
 	must(s.cast(newID(), "u1", yes))(t)
 	noError(t, s.closeVote(vote, newID()))
 	s.wantResult(t, 6, 5)

@@ -50,11 +50,17 @@ func (g *askingGroup) open(device *Browser, path string) *Tab {
 
 func (g *askingGroup) ask(id string, anonymity eventv1.Anonymity, questions ...*commandv1.NewQuestion) {
 	g.T.Helper()
-	g.RecordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.OpenQuestionnaire{
+	g.RecordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, g.opening(id, anonymity, questions...))
+}
+
+func (g *askingGroup) opening(
+	id string, anonymity eventv1.Anonymity, questions ...*commandv1.NewQuestion,
+) *commandv1.OpenQuestionnaire {
+	return &commandv1.OpenQuestionnaire{
 		Workspace: g.Room.Workspace, Questionnaire: id, Title: ClearText("Il sabato"), Questions: questions,
 		Anonymity: anonymity, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		ClosesAt: timestamppb.New(testclock.Now().Add(time.Hour)),
-	})
+	}
 }
 
 func TestAsking(t *testing.T) {
@@ -216,12 +222,14 @@ func testUnsentAnswers(g *askingGroup) {
 
 func testUnsentAnswersWithCode(g *askingGroup) {
 	const id, secret = "casa:fogli", "Mi sento solo"
-	g.ask(id, eventv1.Anonymity_ANONYMITY_TOTALS, DraftQuestion(KindText, 0), DraftQuestion(KindOne, 0))
+	opening := g.opening(id, eventv1.Anonymity_ANONYMITY_TOTALS, DraftQuestion(KindText, 0), DraftQuestion(KindOne, 0))
+	opening.WithCodes = true
+	g.gino.SendAll(opening)
 
 	sheets := g.open(g.gino, "/w/W/q/"+id+"/paper")
 	SetAttribute(sheets.First("input", "name", "who"), "checked", "", true)
 	sheets.Press(sheets.First("button", "class", "btn btn-primary"))
-	code := regexp.MustCompile(`class="paper-code">([^<]+)<`).FindStringSubmatch(sheets.Source)[1]
+	code := printedCode.FindStringSubmatch(sheets.Source)[1]
 
 	page := g.open(g.Browser(), "/rispondi")
 	typeCode := func() {
@@ -241,36 +249,6 @@ func testUnsentAnswersWithCode(g *askingGroup) {
 	page.ExpectNo(secret)
 	page.Answer("next", "1")
 	page.Expect("Le tue risposte sono arrivate")
-}
-
-// It has its own group, because TestAsking changes the members.
-func TestSheetsForEveryone(t *testing.T) {
-	t.Parallel()
-
-	const id = "casa:tutti"
-	g := startAsking(t)
-	g.ask(id, eventv1.Anonymity_ANONYMITY_TOTALS, DraftQuestion(KindOne, 0))
-	g.open(g.ada, "/ask/W/"+id).Answer("next", "1") // her sheet replaces this answer
-
-	sheets := g.open(g.gino, "/w/W/q/"+id+"/paper")
-	sheets.Expect("Quattro e quattro non bastano", "Chi ricopia un foglio legge")
-	ExpectTexts(g.T, "the form", sheets.Source, "! checked")
-	SetAttribute(sheets.First("input", "name", "everyone"), "checked", "", true)
-	sheets.Press(sheets.First("button", "class", "btn btn-primary"))
-
-	for _, code := range regexp.MustCompile(`class="paper-code">([^<]+)<`).FindAllStringSubmatch(sheets.Source, -1) {
-		page := g.open(g.Browser(), "/rispondi")
-		Fill(page.First("input", "name", "code"), code[1])
-		page.Press(page.DefaultButton(page.First("input", "name", "code")))
-		page.Answer("next", "1")
-	}
-
-	g.gino.SendAll(&commandv1.CloseQuestionnaire{Workspace: g.Room.Workspace, Questionnaire: id})
-	result := MustCallAs[apiv1.ListQuestionnairesResponse](g.gino,
-		&apiv1.ListQuestionnairesRequest{Workspace: g.Room.Workspace, Questionnaire: id}).Questionnaires[0]
-	if want := len(g.Room.People); int(result.Answered) != want || result.LeftOut != 0 {
-		g.T.Errorf("%d answers, of which %d are left out; want %d and 0", result.Answered, result.LeftOut, want)
-	}
 }
 
 func testDraft(g *askingGroup) {

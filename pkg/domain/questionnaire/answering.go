@@ -72,7 +72,10 @@ func (s *State) textKeys(respondent string) [][]byte {
 	return decider.Keys(texts...)
 }
 
-func (s *State) checkAnonymousAnswers(c *commandv1.SubmitSecretAnswers, group Group, now time.Time) error {
+// The ballots service has verified the code, if there is one.
+func (s *State) checkAnonymousAnswers(
+	c *commandv1.SubmitSecretAnswers, hasCode bool, group Group, now time.Time,
+) error {
 	switch {
 	case s.RecordsNames():
 		return decider.Refuse("questionnaire/with-names")
@@ -80,6 +83,8 @@ func (s *State) checkAnonymousAnswers(c *commandv1.SubmitSecretAnswers, group Gr
 		return decider.Refuse("questionnaire/not-open")
 	case !s.MayAnswer(c.Respondent, group):
 		return decider.Refuse("questionnaire/not-asked")
+	case s.takesOnlyCodes() && !hasCode:
+		return decider.Refuse("questionnaire/only-codes")
 	}
 
 	optionsByQuestion := map[string][]string{}

@@ -58,7 +58,7 @@ func (s *State) dispatch(cmd *commandv1.Command, group Group, now time.Time) (pr
 	case *commandv1.Command_SubmitAnswers:
 		return s.submit(c.SubmitAnswers, group, now)
 	case *commandv1.Command_SubmitSecretAnswers: // only validated here; the ballots service stores the answers
-		return nil, s.checkAnonymousAnswers(c.SubmitSecretAnswers, group, now)
+		return nil, s.checkAnonymousAnswers(c.SubmitSecretAnswers, len(cmd.Box.GetCode()) > 0, group, now)
 	case *commandv1.Command_AddRecipients:
 		return s.addRecipients(c.AddRecipients, group, now)
 	case *commandv1.Command_GiveAnswerCodes:

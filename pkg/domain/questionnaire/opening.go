@@ -29,6 +29,9 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 	if err := checkPeriod(now, closesAt); err != nil {
 		return nil, err
 	}
+	if err := checkCodesArePossible(c); err != nil {
+		return nil, err
+	}
 
 	questionsSet, err := newQuestionsSet(c.Questions)
 	if err != nil {
@@ -40,7 +43,7 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 		Sender: c.Sender.GetSealed(), Purpose: c.Purpose.GetSealed(), ReplyTo: c.ReplyTo.GetSealed(),
 	}
 	opened := &eventv1.QuestionnaireOpened{
-		Anonymity: c.Anonymity, Respondents: c.Respondents, ClosesAt: c.ClosesAt, Breakdown: c.Breakdown,
+		Anonymity: c.Anonymity, Respondents: c.Respondents, ClosesAt: c.ClosesAt, Breakdown: c.Breakdown, Way: WayOf(c),
 	}
 
 	payloads := []proto.Message{created, questionsSet}

@@ -101,7 +101,7 @@ func TestOpenQuestionnaire_ChecksTerms(t *testing.T) {
 		&eventv1.QuestionsSet{
 			Questions: []*eventv1.Question{{Code: "q1", Kind: scale, Text: sealed}, {Code: "q2", Kind: text, Text: sealed}},
 		},
-		&eventv1.QuestionnaireOpened{Anonymity: totals, Respondents: group, ClosesAt: closesAt, Box: box,
+		&eventv1.QuestionnaireOpened{Anonymity: totals, Respondents: group, ClosesAt: closesAt, Box: box, Way: signedIn,
 			Asked: []*eventv1.ConstituencyCount{{Constituency: "professional", People: 3, Employed: 3}, {
 				Constituency: "user", People: 3,
 			}}})

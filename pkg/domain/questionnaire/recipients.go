@@ -136,19 +136,24 @@ func (s *State) addRecipients(c *commandv1.AddRecipients, group Group, now time.
 		return nil, decider.Refuse("questionnaire/no-list")
 	case s.RecordsNames() && c.Recipients.GetPeople() > 0:
 		return nil, decider.Refuse("questionnaire/link-with-names") // the same code as for a public link
+	case s.takesNoCodes() && hasOutsiders(c.Recipients):
+		return nil, decider.Refuse("questionnaire/no-codes")
 	}
 
 	return s.recipientsAddedEvent(c.Recipients, group)
 }
 
 func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Time) (proto.Message, error) {
-	if !s.isOpen(now) {
+	switch {
+	case !s.isOpen(now):
 		return nil, decider.Refuse("questionnaire/not-open")
-	}
-	if len(c.Respondents) == 0 || s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
+	case s.takesNoCodes():
+		return nil, decider.Refuse("questionnaire/no-codes")
+	case len(c.Respondents) == 0 || s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK:
 		return nil, decider.Refuse("questionnaire/no-recipients")
 	}
 
+	group.Present = group.Members // a member may arrive after the sheets are printed
 	seen := map[string]bool{}
 	for _, respondent := range c.Respondents {
 		switch {

@@ -58,8 +58,7 @@ func (s *State) countsOnlyShownSides(group *initiative.State) bool {
 // dependsOnSides reports whether the sides decide if a question has any result. Texts are never split by side, but
 // those of a follow-up question are released only if the sides' counts of the earlier question are.
 func (s *State) dependsOnSides(result *eventv1.QuestionResult) bool {
-	hasOnlySides := s.Terms.Breakdown == eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY
-	return hasOnlySides && !slices.ContainsFunc(s.Questions, func(q Question) bool {
+	return s.HasOnlyResultsBySide() && !slices.ContainsFunc(s.Questions, func(q Question) bool {
 		return q.Code == result.Question && q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT && q.AskedIf == ""
 	})
 }

@@ -130,7 +130,7 @@ func TestListedPeopleAnswerWithCodes(t *testing.T) {
 	added := &eventv1.RecipientsAdded{Participants: []string{"u1", "p1"}, People: 4}
 	events := opened(totals)
 	events = []proto.Message{events[0], events[1], added, &eventv1.QuestionnaireOpened{
-		Anonymity: totals, Respondents: listed, ClosesAt: closesAt, Box: box, Asked: []*eventv1.ConstituencyCount{
+		Anonymity: totals, Respondents: listed, ClosesAt: closesAt, Box: box, Way: byCodes, Asked: []*eventv1.ConstituencyCount{
 			{People: 4}, {Constituency: "professional", People: 1, Employed: 1}, {Constituency: "user", People: 1},
 		},
 	}}

@@ -113,6 +113,7 @@ func (r Reader) RedactQuestionnaires(list *apiv1.ListQuestionnairesResponse) {
 		}
 		if !r.Facilitates {
 			questionnaire.Recipients = slices.DeleteFunc(questionnaire.Recipients, isPerson)
+			questionnaire.EnoughAnswers = nil
 		}
 	}
 }

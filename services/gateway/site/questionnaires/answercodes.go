@@ -17,8 +17,8 @@ type CodeSheetPage struct {
 	Layout
 	// People has a checkbox for each respondent who can be given a printed access code.
 	People []forms.Option
-	// CountsSheetsApart is true if answers with a code do not count towards the five that hide the others.
-	CountsSheetsApart bool
+	// OffersEveryone adds a checkbox for all of People. TakesBothWays explains how signed-in answers count beside codes.
+	OffersEveryone, TakesBothWays bool
 	// Printouts contains one printable sheet for each newly issued code.
 	Printouts []Printout
 	// Address is the URL at which respondents enter their code, and QR is its QR code as a data URL.
@@ -46,10 +46,22 @@ type PrintedQuestion struct {
 	BlankLines []int
 }
 
+func takesOnlyCodes(view *apiv1.QuestionnaireView) bool {
+	return view.Way == eventv1.AnswerWay_ANSWER_WAY_CODES
+}
+
+// takesBothWays reports whether people answer without names under stored terms that fix no way of answering.
+func takesBothWays(view *apiv1.QuestionnaireView) bool {
+	return view.Way == eventv1.AnswerWay_ANSWER_WAY_UNSPECIFIED && view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED &&
+		view.Respondents != eventv1.Respondents_RESPONDENTS_LINK && !asksOrganisations(view)
+}
+
+func codeEntryPath(loc doc.Locale) string { return loc.InLanguage("/rispondi", "/answer") }
+
 // Codes are not needed if anyone with the link may answer. If the answers carry names, group members must sign in, so
 // only recipients outside the group can use a code.
 func canIssueAccessCodes(view *apiv1.QuestionnaireView) bool {
-	if view.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
+	if view.Respondents == eventv1.Respondents_RESPONDENTS_LINK || view.Way == eventv1.AnswerWay_ANSWER_WAY_SIGNED_IN {
 		return false
 	}
 	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
@@ -79,7 +91,7 @@ func answerCodesPage(
 	}
 
 	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	page.CountsSheetsApart = !isNamed && !asksOrganisations(view)
+	page.OffersEveryone, page.TakesBothWays = !isNamed && !asksOrganisations(view), takesBothWays(view)
 	if len(view.Recipients) == 0 {
 		for _, member := range doc.Members(participants) {
 			addRespondent(member.Participant, people.Name(member.Participant), false)
@@ -93,7 +105,7 @@ func answerCodesPage(
 		case questionnaire.IsOutside(recipient.Respondent):
 			addRespondent(recipient.Respondent, loc.Say("page/ask-person", "n", recipient.Respondent[1:]), !recipient.HasCode)
 		case !isNamed: // a group member, who would have to sign in if the answers carried names
-			addRespondent(recipient.Respondent, people.Name(recipient.Respondent), false)
+			addRespondent(recipient.Respondent, people.Name(recipient.Respondent), takesOnlyCodes(view) && !recipient.HasCode)
 		}
 	}
 

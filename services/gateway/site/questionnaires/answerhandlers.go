@@ -46,6 +46,10 @@ func showQuestions(r *site.Request) error {
 		return show(r, http.StatusOK, page)
 	}
 
+	if takesOnlyCodes(view) {
+		return person.showOnlyCodes(r, http.StatusOK)
+	}
+
 	if err := person.loadSentAnswers(r, r.MinSequence()); err != nil {
 		return err
 	}
@@ -75,6 +79,15 @@ func showQuestions(r *site.Request) error {
 	}
 
 	return show(r, http.StatusOK, person.questionPage(r, person.newDraft()))
+}
+
+// showOnlyCodes leads a signed-in member to the page for her code.
+func (p *respondent) showOnlyCodes(r *site.Request, status int) error {
+	page := questionnaireLayout(r.Locale(), p.view, r.Say("questionnaire/only-codes"))
+	page.Links = []doc.Link{{Text: r.Say("page/ask-with-a-code"), Href: codeEntryPath(r.Locale())}}
+	page.LinkToSession(r.Locale(), p.workspace, p.view)
+	page.LinkToGroup(r)
+	return show(r, status, page)
 }
 
 func (p *respondent) resumeDraft(r *site.Request, draft *draftAnswers) error {
@@ -256,6 +269,9 @@ func handleAnswerForm(r *site.Request) error {
 	person, err := loadRespondent(r, 0)
 	if err != nil {
 		return err
+	}
+	if takesOnlyCodes(person.view) {
+		return person.showOnlyCodes(r, http.StatusConflict)
 	}
 	return person.handleButton(r, form)
 }

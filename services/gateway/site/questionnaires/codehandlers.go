@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/forms"
@@ -27,10 +28,15 @@ func showCodesWith(r *site.Request, status int, problem string, codes map[string
 		return err
 	}
 
-	entryURL := strings.TrimRight(r.AccessContext().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
 	page := answerCodesPage(r.Locale(), r.Workspace(), survey, group.Participants, codes)
-	page.addProblem(problem)
 	page.LinkToGroup(r)
+	if survey.Way == eventv1.AnswerWay_ANSWER_WAY_SIGNED_IN {
+		page.addProblem(r.Say("questionnaire/no-codes"))
+		return show(r, http.StatusConflict, page.Layout)
+	}
+
+	entryURL := strings.TrimRight(r.AccessContext().Base, "/") + codeEntryPath(r.Locale())
+	page.addProblem(problem)
 	page.Address = strings.TrimPrefix(entryURL, "https://")
 
 	if len(codes) > 0 {
@@ -131,6 +137,18 @@ func answerWithCode(r *site.Request) error {
 	}
 	if form.Get("do") != "" {
 		return person.handleButton(r, form)
+	}
+
+	isAsked, err := person.mayAnswer(r)
+	if err != nil {
+		return err
+	}
+	if !isAsked {
+		problem := r.Say("questionnaire/not-asked")
+		if person.view.Session != "" {
+			problem = r.Say("page/ask-code-not-here")
+		}
+		return show(r, http.StatusForbidden, codePage(r.Locale(), code, problem))
 	}
 
 	if err := person.loadSentAnswers(r, 0); err != nil {

@@ -149,6 +149,9 @@ func (d *NewQuestionnaire) addSettings(loc doc.Locale, form url.Values, inMeetin
 			optionWithHint("no", loc.Say("page/ask-names-no"), "page/ask-names-no-means"),
 			optionWithHint("yes", loc.Say("page/ask-names-yes"), "page/ask-names-yes-means")),
 		newSetting("who", "page/ask-who", "group", respondents...),
+		newSetting("codes", "page/ask-way", "no",
+			optionWithHint("no", loc.Label(eventv1.AnswerWay_ANSWER_WAY_SIGNED_IN), "page/ask-way-signed-in-means"),
+			optionWithHint("yes", loc.Label(eventv1.AnswerWay_ANSWER_WAY_CODES), "page/ask-way-codes-means")),
 		newSetting("days", "page/ask-days", "7", durations...),
 	}
 	d.AdvancedSettings = []FormSetting{
@@ -213,6 +216,10 @@ func repeatForm(loc doc.Locale, view *apiv1.QuestionnaireView) url.Values {
 		form.Set("names", "yes")
 	case eventv1.Anonymity_ANONYMITY_ANONYMOUS:
 		form.Set("rows", "yes")
+	}
+
+	if view.Way == eventv1.AnswerWay_ANSWER_WAY_CODES || view.WithCode > 0 {
+		form.Set("codes", "yes")
 	}
 
 	outsiderCount := 0
@@ -280,6 +287,11 @@ func openingWarnings(
 		warnings = append(warnings, loc.Say("page/ask-often", "n", recentCount))
 	}
 
+	impliesCodes := !command.WithCodes && questionnaire.WayOf(command) == eventv1.AnswerWay_ANSWER_WAY_CODES
+	if impliesCodes && len(command.Recipients.GetParticipants()) > 0 {
+		warnings = append(warnings, loc.Say("page/ask-way-implied"))
+	}
+
 	isAnonymous := command.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED
 	if isAnonymous && command.Respondents == eventv1.Respondents_RESPONDENTS_GROUP {
 		warnings = append(warnings, anonymityWarnings(loc, command, group)...)
@@ -328,7 +340,7 @@ type NewQuestionnaire struct {
 	Title, Sender, Purpose, ReplyTo string
 	Items                           []forms.Option
 	Questions                       []QuestionEditor
-	// Settings contains the main settings: anonymity, respondents and duration.
+	// Settings contains the main settings: anonymity, respondents, the way of answering and the duration.
 	Settings []FormSetting
 	// Repeats is the id of the original questionnaire if this questionnaire is a rerun, and otherwise "".
 	Repeats string

@@ -23,7 +23,7 @@ func parseQuestionnaire(
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: questions, Sender: rpc.ClearText(typed.Line(form.Get("sender"))),
 		Purpose: rpc.ClearText(strings.TrimSpace(form.Get("purpose"))),
-		ReplyTo: rpc.ClearText(typed.Line(form.Get("reply-to"))),
+		ReplyTo: rpc.ClearText(typed.Line(form.Get("reply-to"))), WithCodes: form.Get("codes") == "yes",
 	}
 
 	switch {

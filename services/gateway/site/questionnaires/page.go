@@ -81,6 +81,9 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 		return []string{loc.Say("page/ask-cancelled"), view.CancelledBecause}
 	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
 		notes = append(notes, loc.Say("page/ask-until", "when", loc.Moment(view.ClosesAt)))
+		if takesOnlyCodes(view) && !asksOrganisations(view) {
+			notes = append(notes, loc.Say("page/ask-only-codes"))
+		}
 		if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED { // anonymous answers are not counted until the close
 			return notes
 		}
@@ -102,7 +105,7 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED && view.Reply == nil {
 		notes = append(notes, loc.Say("page/ask-reply-due"))
 	}
-	if view.WithCode > 0 && !asksOrganisations(view) { // organisations always answer with a code
+	if view.WithCode > 0 && takesBothWays(view) {
 		notes = append(notes, loc.Say("page/ask-with-code", "n", view.WithCode))
 	}
 	if view.LeftOut > 0 {

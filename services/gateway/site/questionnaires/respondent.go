@@ -176,7 +176,7 @@ func (p *respondent) organisation() string {
 // mayAnswer reports whether the respondent is among those who may answer the questionnaire. It is checked up front, so
 // that nobody fills in all the questions only to be rejected.
 func (p *respondent) mayAnswer(r *site.Request) (bool, error) {
-	if p.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
+	if p.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK || questionnaire.IsOutside(p.id) {
 		return true, nil
 	}
 

@@ -121,7 +121,10 @@ func (p *ResultPage) addOpenActions(r *site.Request, view *apiv1.QuestionnaireVi
 		return
 	}
 
-	p.CanClose, p.DurationsInDays = true, durationsInDays
+	p.CanClose, p.DurationsInDays, p.EnoughNote = true, durationsInDays, enoughNote(r.Locale(), view)
+	if p.EnoughNote != "" {
+		p.Notes = append(p.Notes, p.EnoughNote)
+	}
 	p.CanRemind = view.Respondents != eventv1.Respondents_RESPONDENTS_LINK
 	if last := len(view.RemindedAt) - 1; last >= 0 {
 		p.LastReminderNote = r.Say("page/ask-reminded", "when", r.Locale().Moment(view.RemindedAt[last]))
@@ -134,6 +137,21 @@ func (p *ResultPage) addOpenActions(r *site.Request, view *apiv1.QuestionnaireVi
 		codesURL := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/paper"
 		p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-paper"), Href: codesURL})
 	}
+}
+
+// enoughNote is empty where every answer counts in the result.
+func enoughNote(loc doc.Locale, view *apiv1.QuestionnaireView) string {
+	switch {
+	case view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED, asksOrganisations(view):
+		return ""
+	case view.EnoughAnswers == nil:
+		return loc.Say("page/ask-enough-unknown")
+	case !view.GetEnoughAnswers():
+		return loc.Say("page/ask-enough-no")
+	case view.Breakdown == eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY:
+		return loc.Say("page/ask-enough-side")
+	}
+	return loc.Say("page/ask-enough")
 }
 
 func (p *ResultPage) addSurveyProgress(r *site.Request, view *apiv1.QuestionnaireView, enteredList string) (err error) {

@@ -36,6 +36,8 @@ type ResultPage struct {
 	// CanClose shows the forms that close or cancel the questionnaire, or move its close by one of DurationsInDays.
 	CanClose        bool
 	DurationsInDays []int
+	// EnoughNote says whether closing now would give a result.
+	EnoughNote string
 }
 
 var resultTemplate = newTemplate("result.html")

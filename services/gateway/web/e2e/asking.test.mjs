@@ -179,7 +179,7 @@ test("A person with a code on paper answers three questions, on one page each", 
   const text = await page.locator("main").innerText();
   assert.match(text, /La risposta a metà: 3\./);
   assert.match(text, /Quasi tutti: Abbastanza d'accordo/);
-  assert.match(text, /5 persone hanno usato un foglio/);
+  assert.match(text, /Persone che hanno risposto: 5 su 5/);
 });
 
 // After a meeting with a decision, its participants answer with three taps and read the role that the record proves.

@@ -147,6 +147,6 @@ func (p *groupPage) hasAnswered(ctx context.Context, id string, state *questionn
 	if state.RecordsNames() { // the answers carry names, so the event log shows who answered
 		return state.HasAnswered(p.participant, p.now)
 	}
-	receipts := p.ws.Turnout(ctx, id, p.group.Initiative.IDsOf(p.participant)...).GetReceipts()
-	return strings.Join(receipts, "") != ""
+	receipts := p.ws.Turnout(ctx, id, p.participant).GetReceipts()
+	return len(receipts) > 0 && receipts[0] != ""
 }

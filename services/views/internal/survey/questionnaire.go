@@ -21,7 +21,7 @@ func questionnaireView(
 		Id: id, Title: decrypt(state.Title), Item: state.Item, Session: state.Session, Repeats: state.Repeats,
 		// Settings.
 		Anonymity: state.Terms.Anonymity, Respondents: state.Terms.Respondents, Breakdown: state.Terms.Breakdown,
-		EvidencedRoles: state.Terms.EvidencedRoles,
+		EvidencedRoles: state.Terms.EvidencedRoles, Way: state.Terms.Way,
 		// Life cycle.
 		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, RemindedAt: remindedAt(state),
 		OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),

@@ -132,7 +132,9 @@ func (s Sources) AddTurnout(ctx context.Context, ws *store.Workspace, views []*a
 		case state.RecordsNames():
 			view.Answered = namedTurnout(ws, s.questionnaires[i])
 		case view.Open: // until the close, the ballots service stores each anonymous answer as a secret ballot
-			view.Answered = ws.Turnout(ctx, view.Questionnaire).GetBallots()
+			turnout := ws.Turnout(ctx, view.Questionnaire)
+			tellsSides := state.HasOnlyResultsBySide() && s.questionnaires[i].HidesSides()
+			view.Answered, view.TooFewAnswers = turnout.GetBallots(), turnout != nil && !turnout.Enough && !tellsSides
 		default:
 			view.Answered = state.Closing.GetAnswered()
 		}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
@@ -69,7 +68,7 @@ func listQuestionnaires(
 
 	for i, view := range views {
 		view.SmallCells = privacyThreshold
-		markAnsweredOrganisations(ctx, ws, view, aggregates[i].Questionnaire)
+		addSecretTurnout(ctx, ws, view, aggregates[i])
 		if req.Participant != "" {
 			addParticipantStatus(ctx, ws, view, aggregates[i].Questionnaire, group.Initiative, req.Participant)
 		}
@@ -109,11 +108,11 @@ func addParticipantStatus(
 	}
 }
 
-// markAnsweredOrganisations never marks individual people.
-func markAnsweredOrganisations(
-	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State,
+// addSecretTurnout says whether enough have answered without names, and which organisations have. It never marks a person.
+func addSecretTurnout(
+	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, agg *aggregate.Aggregate,
 ) {
-	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || state.RecordsNames() {
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || agg.Questionnaire.RecordsNames() {
 		return
 	}
 
@@ -126,11 +125,17 @@ func markAnsweredOrganisations(
 		}
 	}
 
-	if len(ids) > 0 {
-		answerReceipts := ws.Turnout(ctx, view.Id, ids...).GetReceipts() // one per id; "" if that id has not answered
-		for i, receipt := range answerReceipts {
-			organisations[i].Answered = receipt != ""
-		}
+	if len(ids) == 0 && agg.HidesSides() { // a member or a respondent reads, who gets nothing else from here
+		return
+	}
+
+	turnout := ws.Turnout(ctx, view.Id, ids...)
+	if turnout == nil {
+		return
+	}
+	view.EnoughAnswers = &turnout.Enough
+	for i, receipt := range turnout.Receipts {
+		organisations[i].Answered = receipt != ""
 	}
 }
 
@@ -191,8 +196,8 @@ func mayHaveAnswered(
 
 	// Ask the ballots service for the participant's receipt, which is "" if they have not answered. The list is empty
 	// if the service did not respond.
-	receipts := ws.Turnout(ctx, agg.ID, group.IDsOf(participant)...).GetReceipts()
-	return len(receipts) == 0 || strings.Join(receipts, "") != ""
+	receipts := ws.Turnout(ctx, agg.ID, participant).GetReceipts()
+	return len(receipts) == 0 || receipts[0] != ""
 }
 
 // The gateway checks that the caller is that respondent.

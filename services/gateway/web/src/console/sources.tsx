@@ -58,7 +58,8 @@ export function OpenQuestionnaires({ book, item }: Of) {
   );
 }
 
-function StillOpen({ here, source: { questionnaire = "", answered = 0 } }: { here: Here; source: ItemSourceJson }) {
+function StillOpen({ here, source }: { here: Here; source: ItemSourceJson }) {
+  const { questionnaire = "", answered = 0, tooFewAnswers } = source;
   const doing = useDoing();
   const close = () =>
     void doing.tell("QuestionnaireService/CloseQuestionnaire", { workspace: here.workspace, questionnaire });
@@ -71,6 +72,7 @@ function StillOpen({ here, source: { questionnaire = "", answered = 0 } }: { her
         {answered > 0 && t("web/source-answered", { n: answered })}{" "}
         {t(mayClose ? "web/source-open" : "web/source-open-ask")}
       </p>
+      {mayClose && tooFewAnswers && <p>{t("web/source-too-few")}</p>}
       {mayClose && (
         <Button look="plain" busy={doing.busy} onClick={close}>
           {t("web/source-close")}

@@ -6,8 +6,8 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// The person who prints codes can use them, and subtract those answers from a total. So answers given with a code do not
-// count towards the five among which an answer hides (docs/rules/asking.md).
+// A stored questionnaire without a way of answering (way.go) takes both codes and signed-in answers. Answers given with a
+// code do not count there towards the five among which an answer hides (docs/compatibility.md).
 
 // exposedQuestions returns the codes of the questions that some people answered with a code, and one to four without.
 func exposedQuestions(submissions []SealedAnswers) map[string]bool {
