@@ -12,7 +12,7 @@ type integer interface{ ~int | ~uint32 }
 
 // Quantile returns the num/den quantile of values, with linear interpolation (type 7, as in R). For example, 1/2 gives
 // the median. It returns 0 if values is empty.
-func Quantile[N integer](values []N, num, den int) float64 {
+func Quantile[N integer | float64](values []N, num, den int) float64 {
 	if len(values) == 0 {
 		return 0
 	}

@@ -75,25 +75,25 @@ func TenthsOfPercent(n, base int) int {
 // FormatPercent formats tenths of a percent with one decimal, so 344 gives "34.4".
 func FormatPercent(tenths int) string { return strconv.Itoa(tenths/10) + "." + strconv.Itoa(tenths%10) }
 
-// Tables returns the frequency table of each question that has options.
+// Tables returns the frequency table of each question that has options or asks for a number.
 func Tables(questions []Question, rows []Row) (tables []Table) {
 	for i := range questions {
 		q := &questions[i]
-		if len(q.Options) == 0 {
+		if len(q.Options) == 0 && q.Kind != eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 			continue
 		}
 
 		table, countByOption := Table{Question: q.Code}, map[string]int{}
 		for _, r := range rows {
-			chosenOptions := r.Answers[q.Code].Options
+			given := r.Answers[q.Code]
 			switch {
 			case !r.wasAsked(q):
 				table.NotAsked++
-			case len(chosenOptions) == 0:
+			case len(given.Options) == 0 && given.Number == nil:
 				table.NotAnswered++
 			default:
 				table.Base++
-				for _, code := range chosenOptions {
+				for _, code := range given.Options {
 					countByOption[code]++
 				}
 			}

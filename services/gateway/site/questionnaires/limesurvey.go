@@ -132,6 +132,7 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 			questionView.Options = append(questionView.Options, &apiv1.OptionResult{Code: doc.Itoa(i + 1), Title: title})
 		}
 
+		var numbers []float64
 		for i, answers := range survey.Rows {
 			answer, wasShown := answers[question.Code]
 			rows[i].Shown[questionView.Code] = wasShown
@@ -150,11 +151,13 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 
 			if answer.Number != nil {
 				tavoloAnswer.Number = new(uint32) // a placeholder; responsesTable fills in the real number
+				numbers = append(numbers, *answer.Number)
 			}
 
 			rows[i].Answers[questionView.Code] = tavoloAnswer
 		}
 
+		questionView.Median = questionnaire.Quantile(numbers, 1, 2)
 		addLimeCondition(questionView, survey, &question)
 		linkToPublishedSurvey(questionView)
 		questionnaireView.Questions = append(questionnaireView.Questions, questionView)

@@ -11,7 +11,6 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/domain/survey2025"
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -348,57 +347,6 @@ func textsFile(view *apiv1.QuestionnaireView) *export.Table {
 			table.Rows = append(table.Rows, []any{question.Code, question.Text, text})
 		}
 	}
-	return table
-}
-
-func frequenciesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Table {
-	table := export.NewTable("tables", []export.Column{
-		{Name: "question"}, {Name: "text"}, {Name: "option"},
-		{Name: "n", Kind: export.Integer}, {Name: "base", Kind: export.Integer}, {Name: "percent", Kind: export.Decimal},
-		{Name: "not_asked", Kind: export.Integer}, {Name: "not_answered", Kind: export.Integer},
-		{Name: "lowest", Kind: export.Decimal}, {Name: "highest", Kind: export.Decimal},
-		{Name: "published_n", Kind: export.Integer}, {Name: "published_base", Kind: export.Integer},
-	})
-
-	percent := func(part, total int) any {
-		if total == 0 {
-			return nil
-		}
-		return float64(questionnaire.TenthsOfPercent(part, total)) / 10
-	}
-
-	tables := questionnaire.Tables(toDomainQuestions(view), rows)
-	for _, question := range view.Questions {
-		tableIndex := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == question.Code })
-		for _, option := range question.Options {
-			answeredCount, chosenCount := int(question.Answered), int(option.People)
-			var count, share any = chosenCount, percent(chosenCount, answeredCount)
-			var notAskedCount, notAnswered, lowestShare, highestShare, publishedCount, publishedBase any // nil: an empty cell
-
-			// Counts can be hidden for privacy. Telling says whether the question's counts may be shown. Bound is set
-			// if a vague range replaces this option's count.
-			isSuppressed := question.Disclosure() != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS ||
-				option.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
-			if isSuppressed {
-				count, share = export.Suppressed{}, export.Suppressed{}
-			} else if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && tableIndex >= 0 {
-				nonResponses := tables[tableIndex].NotAnswered
-				notAskedCount, notAnswered = tables[tableIndex].NotAsked, nonResponses
-				// The share if none, or all, of the non-respondents had chosen the option.
-				lowestShare = percent(chosenCount, answeredCount+nonResponses)
-				highestShare = percent(chosenCount+nonResponses, answeredCount+nonResponses)
-			}
-			if published, ok := survey2025.Published(question.SameAs, option.SameAs); ok {
-				publishedCount, publishedBase = published.N, published.Base
-			}
-
-			table.Rows = append(table.Rows, []any{
-				question.Code, question.Text, OptionText(fileItalian, question.Kind, option), count, answeredCount, share,
-				notAskedCount, notAnswered, lowestShare, highestShare, publishedCount, publishedBase,
-			})
-		}
-	}
-
 	return table
 }
 

@@ -246,8 +246,11 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 		return rows
 	}
 
-	cells := 0
+	cells, number := 0, []string(nil)
 	for _, row := range read("tables.csv") {
+		if row["question"] == "q26" {
+			number = []string{row["base"], row["not_asked"], row["not_answered"], row["median"]}
+		}
 		if row["published_n"] == "" {
 			continue
 		}
@@ -257,6 +260,9 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 		}
 	}
 
+	if want := []string{"1", "59", "1", "4.5"}; !slices.Equal(number, want) {
+		t.Errorf("the hours have the base, not asked, not answered and median %q, want %q", number, want)
+	}
 	if cells != 104 {
 		t.Errorf("%d published cells, want 104", cells)
 	}
