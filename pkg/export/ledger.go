@@ -102,8 +102,8 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		document.Tables = append(document.Tables, e.receivedTable())
 	}
 
-	if tableName == "decisions" && e.KnownAt != nil { // an export as of a past time must match its published checksum
-		document.Tables[0] = citedDecisions(document.Tables[0])
+	if tableName == "decisions" && e.KnownAt != nil { // programs of version 1 read such a file by position
+		document.Tables[0] = citedColumns(document.Tables[0])
 	}
 
 	for i := range document.Tables {
@@ -112,10 +112,10 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 	return document
 }
 
-// addDepartmentNames ends the four main tables with the department's name, unless a citation may cover the table.
+// addDepartmentNames ends the four main tables with the department's name, unless the table has a citation's columns.
 func (e *Evaluation) addDepartmentNames(table *Table) {
-	mayBeCited := table.Name == "decisions" && e.KnownAt != nil
-	if mayBeCited || !slices.Contains([]string{"decisions", marksName, "matters", "visits"}, table.Name) {
+	hasCitedColumns := table.Name == "decisions" && e.KnownAt != nil
+	if hasCitedColumns || !slices.Contains([]string{"decisions", marksName, "matters", "visits"}, table.Name) {
 		return
 	}
 

@@ -115,7 +115,7 @@ func TestMembersAreRefusedFiguresBySide(t *testing.T) {
 
 	for _, path := range []string{
 		"/w/dsm/audit", "/w/dsm/audit/people", "/w/dsm/audit/decisions.csv", "/w/dsm/report", "/v1/workspaces/dsm/report.docx",
-		"/v1/workspaces/dsm/export/roles.csv", "/v1/workspaces/dsm/export/tavolo-votes.json", "/v1/workspaces/dsm/snapshot",
+		"/v1/workspaces/dsm/export/roles.csv", "/v1/workspaces/dsm/export/tavolo-votes.json",
 	} {
 		server.Get(path+"?initiative=orari", member...).WantCode(code)
 	}

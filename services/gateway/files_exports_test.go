@@ -165,18 +165,6 @@ func TestExports_OfAPlaceCoverItsReadableDepartments(t *testing.T) {
 	} {
 		server.Get(roles+selection, Evaluator...).WantCode(code)
 	}
-
-	snapshot := server.Get("/v1/table3/snapshot?place=region/10", Evaluator...).JSON()
-	for _, want := range [][2]string{
-		{"address", "/table3?"}, {"address", "place=region%2F10"}, {"name", "region-10-table3-"}, {"citation", "Umbria"},
-	} {
-		if got := fmt.Sprint(snapshot[want[0]]); !strings.Contains(got, want[1]) {
-			t.Errorf("%s of the snapshot = %q, want it to contain %q", want[0], got, want[1])
-		}
-	}
-
-	citedFile := strings.TrimPrefix(fmt.Sprint(snapshot["file"]), server.URL(""))
-	server.Get(citedFile, Evaluator...).WantOK().WantBody("role,none")
 }
 
 // Files of all departments are fast only if they query no more than their content: folding every event for a list

@@ -11,6 +11,7 @@ import (
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/about"
 	"tavolo/services/gateway/site/admin"
+	"tavolo/services/gateway/site/citations"
 	"tavolo/services/gateway/site/coding"
 	"tavolo/services/gateway/site/confirmation"
 	"tavolo/services/gateway/site/decisions"
@@ -34,7 +35,7 @@ func PageRoutes(storesDocuments bool) []site.Route {
 		confirmation.Routes, letter.Routes, membership.Routes,
 		admin.Routes, coding.Routes, decisions.Routes, influence.Routes, jointdocument.Routes, meeting.Routes,
 		minutes.Routes, public.Routes, questionnaires.Routes, report.Routes,
-		about.Routes, group.Routes, visit.Routes, people.Routes,
+		about.Routes, group.Routes, visit.Routes, people.Routes, citations.Routes,
 	)
 	if storesDocuments {
 		routes = append(routes, meeting.DocumentRoutes...)

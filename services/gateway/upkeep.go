@@ -160,5 +160,13 @@ func (g *Gateway) serveReadiness(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (g *Gateway) notFound(w http.ResponseWriter, r *http.Request) {
+	asPost := *r
+	asPost.Method = http.MethodPost
+	if _, pattern := g.routes.Handler(&asPost); strings.HasPrefix(pattern, "POST ") {
+		w.Header().Set("Allow", http.MethodPost)
+		g.replies.Refuse(w, r, decider.Refuse("gateway/method-not-allowed"))
+		return
+	}
+
 	g.replies.Refuse(w, r, decider.Refuse("gateway/not-found"))
 }

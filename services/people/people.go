@@ -11,7 +11,7 @@
 //	erasure     erasure of a person, on request or after inactivity
 //	notify      notifications by e-mail and browser, and invitations to questionnaires
 //	drafts      questionnaires that facilitators have begun to write
-//	evaluation  the classifications of evaluators, and the log of who read what
+//	evaluation  the classifications and citations of evaluators, and the log of who read what
 //
 // It also serves the list of published counts of people (package releases), which needs an owner that runs once.
 //

@@ -35,7 +35,7 @@ func TestTerritoryOpensOnTheYearThatHasEnded(t *testing.T) {
 	if other := find(t, `href="(/report[^"]*)`, expect("/territory/decisions")); other != report {
 		t.Errorf("the tab Decisions leads to the report %s, want %s", other, report)
 	}
-	expect("/table3?cite=1", "<h1>Umbria</h1>", "Italy (")
+	expect("/table3", "<h1>Umbria</h1>")
 
 	expect(fmt.Sprint("/territory?period=", thisYear), fmt.Sprintf("In %d (so far), the role", thisYear), fmt.Sprintf(ofJanuary, thisYear))
 	expect("/territory?period=all", `href="/report?place=nation"`)

@@ -58,7 +58,7 @@ func spellings(name string) []string {
 }
 
 // fileAddress matches the addresses that are no method of the contract, and so have one spelling of each parameter.
-var fileAddress = regexp.MustCompile(`/export/|/snapshot$|/report\.`)
+var fileAddress = regexp.MustCompile(`/export/|/report\.`)
 
 func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 	t.Parallel()
@@ -116,10 +116,6 @@ func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 				query := url.Values{name: {value}}
 				if path == "/v1/export/{file}" && name != "place" {
 					query.Set("departments", DSM)
-				}
-
-				if strings.HasSuffix(path, "/snapshot") && parameter.Name != "knownAt" {
-					query.Set("knownAt", recorded) // a citation of the present waits some seconds for late commits
 				}
 
 				address := fillPath.Replace(path) + "?" + query.Encode()

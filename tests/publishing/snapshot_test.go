@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"tavolo/examples"
 	"tavolo/internal/transport/call/apipath"
@@ -51,7 +52,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	importChanged(first)
 
 	var snapshot struct{ Name, Address, File, SHA256, KnownAt, Citation string }
-	if err := json.Unmarshal(fetchOK(http.MethodGet, url+"/v1/workspaces/dsm-esempio/snapshot", ""),
+	if err := json.Unmarshal(fetchOK(http.MethodPost, url+"/v1/workspaces/dsm-esempio/snapshot", ""),
 		&snapshot); err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +96,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 
 	if varying := RunProgram(t, "roles", "--server", url, "--token", token, "--known-at", snapshot.KnownAt, "--who",
 		"users:strict"); strings.Count(varying, "csm-orari:") != 2 ||
-		!strings.Contains(varying, "known on "+snapshot.KnownAt) {
+		!strings.Contains(varying, "known on "+snapshot.KnownAt[:len(time.DateTime)]) {
 		t.Errorf("roles --known-at printed\n%s\nwant the 2 decisions of the snapshot, and its time", varying)
 	}
 
@@ -125,7 +126,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	if late != 2 || corrected != 1 || len(changes.Revisions) != 3 {
 		t.Errorf("revisions = %+v, want 2 late decisions and 1 correction", changes.Revisions)
 	}
-	page := fetchOK(http.MethodGet, strings.Replace(snapshot.Address, "/audit?", "/audit/changes?lang=en&", 1), "")
+	page := fetchOK(http.MethodGet, url+"/w/dsm-esempio/audit/changes?lang=en&knownAt="+snapshot.KnownAt, "")
 	ExpectTexts(t, "page of changes", string(page), "3 decisions have changed", "Recorded later", "Rejected", "!event/")
 }
 

@@ -25,15 +25,15 @@ func TestTable3_OpensOnTheLatestFullYear(t *testing.T) {
 
 	importPlanning(server, 3, 1, staffOutvoteUsers)
 	importPlanning(server, 2, 1, staffOutvoteUsers)
-	const decisive, citedPage = "answer=role%2Fdecisive", `href="http://[^/]+([^"]+)">The page`
+	const decisive = "answer=role%2Fdecisive"
 	year := testclock.Now().Year() - 2
-	opened := expect("/table3", year, "!"+decisive, fmt.Sprintf("table3.csv?from=%d-01-01", year))
-	expect(find(t, citedPage, expect(find(t, `href="([^"]*cite=1[^"#]*)`, opened), year)), year)
+	expect("/table3", year, "!"+decisive, fmt.Sprintf("table3.csv?from=%d-01-01", year))
+	ExpectTexts(t, "citation", cite(t, evaluator, "/table3").page, fmt.Sprint("31 December ", year))
 	expect(find(t, `href="(/table3[^"#]*)`, expect("/territory", "all")), year)
 	expect(fmt.Sprint("/table3?period=", year-1), year-1)
 
 	expect("/table3?period=all", "all", decisive)
 	expect("/table3?from=&to=&who=users:broad", "all", decisive, `href="/table3?period=all"`)
 	expect("/table3?from=2099-12-31&to=2099-01-01", "", `href="/table3?period=all"`)
-	expect(find(t, citedPage, expect("/table3?cite=1", "all")), "all", decisive)
+	ExpectTexts(t, "citation", cite(t, evaluator, "/table3?period=all").page, "!31 December")
 }

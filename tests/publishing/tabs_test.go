@@ -38,7 +38,7 @@ func TestTabs(t *testing.T) {
 	t.Run("filters hold on every tab", e.filtersHold)
 	t.Run("words find decisions", e.wordsFindDecisions)
 	t.Run("a department answers a caution", e.departmentAnswers)
-	t.Run("a citation shows its figures", e.citationsShowTheirFigures)
+	t.Run("a page shows an earlier state", e.pagesShowEarlierStates)
 	t.Run("one invitation covers a territory", e.invitationCoversTerritory)
 	t.Run("a member is refused", e.memberIsRefused)
 }
@@ -138,18 +138,10 @@ func (e evaluation) departmentAnswers(t *testing.T) {
 	e.read(list, "!"+answer)
 }
 
-func (e evaluation) citationsShowTheirFigures(t *testing.T) {
-	for _, page := range []string{e.audit + "/data", "/table3"} {
-		citation := e.read(page+"?cite=1&period=2025", `id="citation"`, `!name="cite"`)
-		e.read(find(t, `href="http://[^/]+([^"]+)">The page`, citation), "as known on")
-	}
-
+func (e evaluation) pagesShowEarlierStates(t *testing.T) {
 	now := testclock.Now().UTC().Format(time.RFC3339)
 	for _, page := range []string{e.audit, "/table3", "/w/" + e.departments[0] + "/report"} {
-		cited := page + "?asOf=" + now + "&knownAt=" + now
-		e.read(cited, "Roles and figures follow today")
-		e.read(cited+"&figures=5", "Roles and figures follow today")
-		e.evaluator.ExpectPage(cited+"&figures=4", nil, http.StatusBadRequest, "rules that Tavolo no longer has")
+		e.read(page+"?asOf="+now+"&knownAt="+now, "Roles and figures follow today")
 		e.evaluator.ExpectPage(page+"?known_at="+now, nil, http.StatusBadRequest, "knownAt")
 	}
 	e.read(find(t, `class="what"><a href="([^"]+)"`, e.read(e.audit+"/decisions?asOf=2025-06-30")), "are those of 30 June 2025")

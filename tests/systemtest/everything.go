@@ -144,7 +144,7 @@ func valuesFor(field protoreflect.FieldDescriptor, parameters map[string][]strin
 }
 
 // machineRoutes describe the server or sign its log, so that they differ between any two servers.
-var machineRoutes = regexp.MustCompile(`/status$|/checkpoint$|/snapshot$`)
+var machineRoutes = regexp.MustCompile(`/status$|/checkpoint$`)
 
 // ReadableRoutes returns the patterns of all pages, files and feeds.
 func ReadableRoutes() []string {

@@ -8,9 +8,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// NoTools says what the record's "no" on tools means, wherever it is still counted.
-func NoTools(lang string) string { return catalogue.Pages.Say(lang, "page/t3-tools-no") }
-
 // ApartFromTable3 says how many of a row's departments are not confirmed or questioned. It is empty if none is.
 func ApartFromTable3(lang string, row *apiv1.Table3Row) string {
 	var sentences []string

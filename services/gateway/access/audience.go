@@ -18,6 +18,14 @@ func AsCaller(ctx context.Context) context.Context {
 	return audience.ForMembers(ctx, CallerFrom(ctx).groups()...)
 }
 
+// AsEvaluator returns a context whose queries are answered as for an evaluator. The caller's own rights still decide
+// what she may ask for, and whether that is logged.
+func AsEvaluator(ctx context.Context) context.Context {
+	request := *FromContext(ctx)
+	request.ReadsAsEvaluator = true
+	return NewContext(ctx, &request)
+}
+
 // WithAudience returns a context whose texts are those that the sender of the request may read.
 func (r *Request) WithAudience(ctx context.Context) context.Context {
 	groups := r.sender.groups()

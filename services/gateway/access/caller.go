@@ -35,6 +35,8 @@ type Caller struct {
 	HoldsCard bool
 	// NotesSecrets is true if some device of the caller's seats reads only the secrets that it entered (secrets.go).
 	NotesSecrets bool
+	// ReadsAsEvaluator gives the caller an evaluator's responses, also where she may read more. See AsEvaluator.
+	ReadsAsEvaluator bool
 }
 
 // Audience determines how a document is redacted for a caller. Callers with the same Audience receive identical live

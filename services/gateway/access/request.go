@@ -55,6 +55,9 @@ func (r *Request) Reader() Reader {
 		accessLevel.IsEvaluator = accessLevel.IsEvaluator || caller.Evaluates(target)   // a limit: one target suffices
 		accessLevel.IsReadOnly = accessLevel.IsReadOnly || caller.Audience(target).IsReadOnly
 	}
+	if caller.ReadsAsEvaluator {
+		accessLevel = Audience{IsEvaluator: true, IsReadOnly: true}
+	}
 
 	return Reader{
 		Audience: accessLevel, caller: caller, participant: r.Participant(),

@@ -6,11 +6,13 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
@@ -27,6 +29,10 @@ func ParseExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 		if len(values) != 1 {
 			return nil, badParameter(name)
 		}
+	}
+
+	if err := checkFiguresVersion(parameters.Get("figures"), r.PathValue("file")); err != nil {
+		return nil, err
 	}
 
 	period, err := parsePeriod(parameters)
@@ -60,13 +66,14 @@ var exportParameters = []string{
 	"figures", "lang",
 }
 
-// checkFiguresVersion reads the parameter "figures" of a printed citation. Version 5 has today's rules. A lower one asks
-// for figures that no longer exist, and must not get others in their place.
-func checkFiguresVersion(version string) error {
-	switch version {
-	case "", "5":
+// checkFiguresVersion reads the parameter "figures", with which version 1 named its rules. Version 5 has today's rules
+// for all files but those of its citations, which promised bytes that no longer exist and must not get others.
+func checkFiguresVersion(version, file string) error {
+	wasCited := file == export.Decisions+".csv" || file == export.Table3+".csv"
+	switch {
+	case version == "" || version == "5" && !wasCited:
 		return nil
-	case "1", "2", "3", "4":
+	case slices.Contains([]string{"1", "2", "3", "4", "5"}, version):
 		return decider.Refuse("gateway/earlier-figures")
 	}
 	return badParameter("figures")
@@ -74,9 +81,6 @@ func checkFiguresVersion(version string) error {
 
 // parsePeriod parses the parameters that select the time range of an export or a report.
 func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error) {
-	if err := checkFiguresVersion(parameters.Get("figures")); err != nil {
-		return nil, err
-	}
 	period = &apiv1.EvidencePeriod{Who: cmp.Or(parameters.Get("who"), evidence.Strict), CaughtUp: true}
 
 	// parse returns nil for a missing parameter, and sets err for an invalid one.
@@ -99,6 +103,9 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 	return period, err
 }
 
+// FormatTime formats a time for the parameter of a URL: RFC 3339 in UTC, without fractions of a second.
+func FormatTime(t *timestamppb.Timestamp) string { return t.AsTime().UTC().Format(time.RFC3339) }
+
 func badParameter(name string) error {
 	return decider.Refuse("gateway/bad-parameter", "parameter", name)
 }
@@ -119,7 +126,7 @@ func WithoutParameters(r *http.Request, names ...string) *http.Request {
 
 // WithOnlyFilters returns a copy of a request without the query parameters that are empty, or that select no figures.
 func WithOnlyFilters(r *http.Request) *http.Request {
-	others := []string{"lang"}
+	others := []string{"lang", "figures"}
 	for name, values := range r.URL.Query() {
 		if values[0] == "" || !slices.Contains(exportParameters, name) {
 			others = append(others, name)

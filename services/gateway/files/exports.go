@@ -113,12 +113,12 @@ const (
 	exportRetryAfter = "5"
 )
 
-// ExportRoutes registers the routes for exports and snapshots. A snapshot is a citable reference to
-// statistics at a fixed time. "table3" is the table of summary statistics for a territory, such as a region.
+// ExportRoutes registers the routes for exports and citations, which the addresses call snapshots.
 func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)) {
 	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(fl.oneDepartmentQueue, ParseExportRequest, fl.serveExport))
-	handle("GET /v1/workspaces/{workspace}/snapshot", fl.serveSnapshot)
-	handle("GET /v1/table3/snapshot", fl.serveSnapshot)
+	handle("POST /v1/workspaces/{workspace}/snapshot", fl.serveNewCitation)
+	handle("POST /v1/table3/snapshot", fl.serveNewCitation)
+	handle("GET /v1/citations/{citation}/table.csv", fl.serveCitedFile)
 	handle("POST "+releases.Path, fl.serveRelease)
 
 	exportDepartments := fl.queued(fl.multiDepartmentQueue, fl.parseMultiDepartmentRequest, fl.serveExport)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"tavolo/pkg/decider"
@@ -50,13 +49,6 @@ func (p *Territory) Part(code string) *Territory {
 		}
 	}
 	return part
-}
-
-func (p *Territory) title(lang string) string {
-	name := export.Labels{It: p.It, En: p.En}
-	local := slices.DeleteFunc(slices.Clone(p.Departments), isReceived)
-	countLabel := export.LabelsFor("place/departments", "n", strconv.Itoa(len(local)))
-	return name.In(lang) + " " + countLabel.In(lang)
 }
 
 // TerritoryByCode looks up the country (code "") or a region (such as "region/03"). It does not fill in Departments.

@@ -8,7 +8,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// DisplayName returns the name for pages and reports. Citations and data files keep It and En.
+// DisplayName returns the name for pages, reports and citations.
 func (p *Territory) DisplayName() export.Labels {
 	if p.Code == "" {
 		return SmallestPlace(p.Departments)

@@ -84,6 +84,7 @@ var connectStatuses = map[string]connectStatus{
 	"gateway/not-permitted":          {connect.CodePermissionDenied, 0},
 	"gateway/for-oneself":            {connect.CodePermissionDenied, 0},
 	"evidence/figures-by-side":       {connect.CodePermissionDenied, 0},
+	"citation/not-permitted":         {connect.CodePermissionDenied, 0},
 	"visit/administers":              {connect.CodePermissionDenied, 0},
 	"visit/leads":                    {connect.CodePermissionDenied, 0},
 	"visit/member":                   {connect.CodePermissionDenied, 0},

@@ -43,6 +43,8 @@ type DepartmentServer struct {
 	castBallotCalls int
 	// codedSample is the query string of a sample of decisions that the evaluator has coded.
 	codedSample string
+	// citation is the id of a citation of the last year.
+	citation string
 }
 
 // UserKind is a kind of simulated user, such as a participant or an evaluator. It determines the access rights of the
@@ -148,6 +150,9 @@ func (d *DepartmentServer) prepare(ctx context.Context) error {
 		return err
 	}
 	if err := d.codeSample(ctx); err != nil {
+		return err
+	}
+	if err := d.citeLastYear(ctx); err != nil {
 		return err
 	}
 	return d.subscribe(ctx)

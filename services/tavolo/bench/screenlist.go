@@ -63,7 +63,7 @@ const todaySuffix = ", today"
 // reportNamePattern matches the names of the resources that read a department's whole history, such as reports and
 // exports.
 var reportNamePattern = regexp.MustCompile(strings.Join([]string{
-	`report`, `export`, `snapshot`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
+	`report`, `export`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
 	`EvidenceService/(GetTable3|ListEvents|ListRevisions)`,
 	`figures\.txt`, `/audit`, `/territory`, `/table3`, `^/public/\{workspace\}/figures`,
 	`ListFindings`, `ListEvaluatedDecisions`, `ListHeadlines`, `ListPersonRoles`, `GetPeopleTable`, // they count all years of their period
@@ -152,7 +152,7 @@ func (d *DepartmentServer) sampleValues() map[string]string {
 		"item": d.meeting.Item, "questionnaire": group + ":q" + year, "jointdocument": group + ":t" + year,
 		"question": "q2", "passage": "1", "task": "1", "participant": d.participantID, "who": evidence.Strict,
 		"words": "orari", "file": "tavolo-data.zip", "link": linkSecret, "number": "1", "topic": "name",
-		"list": "macro5", "code": "centre", "letter": letterID,
+		"list": "macro5", "code": "centre", "letter": letterID, "citation": d.citation,
 		"token": "expired", // the page behind a notification's link also loads with an unknown token
 		"text":  "Verbale del 5 marzo 2026\nPresenti: Ada Rossi, Bruno Neri.\nSi approva l'apertura del sabato.",
 	}
@@ -245,7 +245,9 @@ func allGETRoutes() []string {
 	}
 
 	collect := func(pattern string, _ reply.Handler) {
-		patterns = append(patterns, strings.TrimPrefix(pattern, "GET "))
+		if path, isGET := strings.CutPrefix(pattern, "GET "); isGET {
+			patterns = append(patterns, path)
+		}
 	}
 	new(files.Files).ExportRoutes(collect)
 	new(files.Files).OpenDataRoutes(collect)

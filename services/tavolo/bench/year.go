@@ -48,14 +48,55 @@ const pageTimeGoal, exportTimeGoal = "< 300 ms", "< 5 s"
 //
 // The note in each result row has the time of the first, uncached request, and the processor time of all services. On a
 // shared machine, processor time is more reliable than elapsed time.
-func benchYear(ctx context.Context, p Program, options Options, progress io.Writer) ([]ResultRow, error) {
+func benchYear(ctx context.Context, p Program, options Options, progress io.Writer) (rows []ResultRow, err error) {
+	var departments []*apiv1.WorkspaceView
+	err = withYear(ctx, p, options, progress, func(send sender) (err error) {
+		if departments, err = listDepartments(send); err == nil {
+			rows, err = measureStatsPages(ctx, send, departments, options.Rounds, options.Page)
+		}
+		return err
+	})
+	if err != nil || !strings.Contains(citationRowsName, options.Page) {
+		return rows, err
+	}
+
+	citationRows, err := benchCitations(ctx, p, options, busiestDepartment(departments), progress)
+	return append(rows, citationRows...), err
+}
+
+// sender sends a request as the operator, and returns the body of its response.
+type sender func(benchRequest) ([]byte, error)
+
+// withYear starts Tavolo on the data folder, with empty caches, for the time of use.
+func withYear(ctx context.Context, p Program, options Options, progress io.Writer, use func(sender) error) error {
 	node, err := p.Open(ctx, options.YearDir, progress)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	waitUntilIdle(ctx)
-	rows, err := measureStatsPages(ctx, node, options.Rounds, options.Page)
-	return rows, errors.Join(err, node.Close())
+
+	token, err := node.Token()
+	if err == nil {
+		err = use(func(r benchRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) })
+	}
+	return errors.Join(err, node.Close())
+}
+
+func listDepartments(send sender) ([]*apiv1.WorkspaceView, error) {
+	list := &apiv1.ListWorkspacesResponse{}
+	listRequest := benchRequest{apipath.WorkspaceServiceListWorkspaces, &apiv1.ListWorkspacesRequest{}}
+	if err := decodeResponse(send, listRequest, list); err != nil {
+		return nil, err
+	}
+
+	if len(list.Workspaces) == 0 {
+		return nil, errors.New("the data folder contains no departments; run `tavolo generate` to create sample data")
+	}
+	return list.Workspaces, nil
+}
+
+func busiestDepartment(departments []*apiv1.WorkspaceView) string {
+	return slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int { return cmp.Compare(a.Sequence, b.Sequence) }).Id
 }
 
 // After the first start on imported data, the services are still busy reading the log.
@@ -73,24 +114,10 @@ func waitUntilIdle(ctx context.Context) {
 
 // The baseline (printed as "floor") is a server that returns the same bytes immediately. The rows are sorted by
 // processor time, slowest first.
-func measureStatsPages(ctx context.Context, node Node, rounds int, nameFilter string) ([]ResultRow, error) {
-	token, err := node.Token()
-	if err != nil {
-		return nil, err
-	}
-
-	send := func(r benchRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
-	list := &apiv1.ListWorkspacesResponse{}
-	listRequest := benchRequest{apipath.WorkspaceServiceListWorkspaces, &apiv1.ListWorkspacesRequest{}}
-	if err := decodeResponse(send, listRequest, list); err != nil {
-		return nil, err
-	}
-
-	if len(list.Workspaces) == 0 {
-		return nil, errors.New("the data folder contains no departments; run `tavolo generate` to create sample data")
-	}
-
-	pages, err := evaluatorPages(list.Workspaces, send)
+func measureStatsPages(
+	ctx context.Context, send sender, departments []*apiv1.WorkspaceView, rounds int, nameFilter string,
+) ([]ResultRow, error) {
+	pages, err := evaluatorPages(departments, send)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +133,7 @@ func measureStatsPages(ctx context.Context, node Node, rounds int, nameFilter st
 	for n, page := range pages {
 		loadFromBaseline := func(content []byte) error {
 			baselineResponse = content
-			_, err := sendRequest(ctx, baselineServer.URL, token, page.requests[0])
+			_, err := sendRequest(ctx, baselineServer.URL, "", page.requests[0])
 			return err
 		}
 		if measured[n], err = measurePage(page, rounds, send, loadFromBaseline); err != nil {
@@ -129,7 +156,7 @@ type measuredPage struct {
 }
 
 func measurePage(
-	page evaluatorPage, rounds int, send func(benchRequest) ([]byte, error), loadFromBaseline func(content []byte) error,
+	page evaluatorPage, rounds int, send sender, loadFromBaseline func(content []byte) error,
 ) (measuredPage, error) {
 	load := func() (content []byte, millis float64, err error) {
 		began := time.Now()
@@ -229,13 +256,7 @@ func fetch(r *http.Request, token string) ([]byte, error) {
 	return body.Bytes(), err
 }
 
-func evaluatorPages(
-	departments []*apiv1.WorkspaceView, send func(benchRequest) ([]byte, error),
-) ([]evaluatorPage, error) {
-	busiestDepartment := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
-		return cmp.Compare(a.Sequence, b.Sequence)
-	}).Id
-
+func evaluatorPages(departments []*apiv1.WorkspaceView, send sender) ([]evaluatorPage, error) {
 	departmentsByRegion := map[string][]string{}
 	for _, d := range departments {
 		departmentsByRegion[d.RegionCode] = append(departmentsByRegion[d.RegionCode], d.Id)
@@ -245,7 +266,8 @@ func evaluatorPages(
 		return cmp.Compare(len(departmentsByRegion[a]), len(departmentsByRegion[b]))
 	})
 
-	sampleDecisionID, closedAt, err := pickSampleDecision(busiestDepartment, send)
+	busiest := busiestDepartment(departments)
+	sampleDecisionID, closedAt, err := pickSampleDecision(busiest, send)
 	if err != nil {
 		return nil, err
 	}
@@ -254,7 +276,7 @@ func evaluatorPages(
 	return slices.Concat(
 		territoryPages("country", country, nil),
 		territoryPages("region", "region/"+largestRegion, nil),
-		departmentPages(busiestDepartment, sampleDecisionID),
+		departmentPages(busiest, sampleDecisionID),
 		territoryPages("country on a past day", country, closedAt),
 	), nil
 }
@@ -262,7 +284,7 @@ func evaluatorPages(
 // pickSampleDecision takes the middle row of the report that lists the department's decisions, which the API calls the
 // "role ledger".
 func pickSampleDecision(
-	department string, send func(benchRequest) ([]byte, error),
+	department string, send sender,
 ) (id string, closedAt *timestamppb.Timestamp, err error) {
 	decisionList := &apiv1.ListRoleLedgerResponse{}
 	listRequest := roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
@@ -295,12 +317,12 @@ func pageAt(name, address string) evaluatorPage {
 
 // If asOf is set, the pages show the data as it was at that time, and the report and the exports are left out.
 func territoryPages(name, placePath string, asOf *timestamppb.Timestamp) (pages []evaluatorPage) {
-	query := "?place=" + cmp.Or(placePath, "nation")
+	path, query := strings.TrimSuffix("/territory/"+placePath, "/"), "?place="+cmp.Or(placePath, "nation")
 	if asOf != nil {
 		query += "&asOf=" + files.FormatTime(asOf)
 	}
 	for _, tab := range []string{"", "/decisions", "/data"} {
-		pages = append(pages, pageAt(name+": /territory"+tab, strings.TrimSuffix("/territory/"+placePath, "/")+tab+query))
+		pages = append(pages, pageAt(name+": /territory"+tab, path+tab+query))
 	}
 	pages = append(pages, pageAt(name+": /table3", "/table3"+query))
 	if asOf != nil {
@@ -308,6 +330,8 @@ func territoryPages(name, placePath string, asOf *timestamppb.Timestamp) (pages 
 	}
 
 	return append(pages, pageAt(name+": /report", "/report"+query),
+		evaluatorPage{name + ": list of decisions", exportTimeGoal, []benchRequest{{path + "/decisions.csv" + query, nil}}},
+		evaluatorPage{name + ": decisions.csv", exportTimeGoal, []benchRequest{{"/v1/export/decisions.csv" + query, nil}}},
 		evaluatorPage{name + ": workbook", exportTimeGoal, []benchRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
 		evaluatorPage{name + ": data package", exportTimeGoal, []benchRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
 	)
@@ -327,7 +351,7 @@ func departmentPages(department, decision string) (pages []evaluatorPage) {
 	}...)
 }
 
-func decodeResponse(send func(benchRequest) ([]byte, error), r benchRequest, response proto.Message) error {
+func decodeResponse(send sender, r benchRequest, response proto.Message) error {
 	content, err := send(r)
 	if err != nil {
 		return err

@@ -181,6 +181,9 @@ var (
 	// Theming is the call that reads or extends an evaluator's classification of texts by topic (theme). It shares its
 	// messages with Coding, the call for classifying decisions.
 	Theming = declare[*peoplev1.CodingRequest, *peoplev1.CodingResponse]("theming", forGateway)
+	// Cite stores a cited table, and GetCitation returns one.
+	Cite        = declare[*peoplev1.CiteRequest, *peoplev1.Citation]("cite", forGateway, repeatable)
+	GetCitation = declare[*peoplev1.CitationRequest, *peoplev1.Citation]("citation", forGateway, repeatable)
 	// RecordAccess notes in the access log that a person opened a page or a file.
 	RecordAccess   = declare[*peoplev1.OpenedRequest, *peoplev1.OpenedResponse]("opened", forGateway)
 	ListEvaluators = declare[*peoplev1.EvaluatorsRequest, *peoplev1.EvaluatorsResponse]("evaluators", forGateway)

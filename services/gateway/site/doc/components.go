@@ -75,6 +75,15 @@ func PageAddress(listURL *url.URL, pageNumber uint32) string {
 	return listURL.EscapedPath() + "?" + query.Encode()
 }
 
+// OnPage returns the entries of the page that the address asks for.
+func OnPage[T any](address *url.URL, entries []T, perPage int) ([]T, *Pager) {
+	pages := max(1, (len(entries)+perPage-1)/perPage)
+	number, _ := strconv.Atoi(address.Query().Get("page"))
+	number = min(max(number, 1), pages)
+	return entries[(number-1)*perPage : min(number*perPage, len(entries))],
+		NewPager(address, &apiv1.ListExtent{Number: uint32(number), Pages: uint32(pages)})
+}
+
 // NewPager returns the pagination links for the list at listURL, or nil if the list has only one page. It links to the
 // first page, the last page and the pages near the current page.
 func NewPager(listURL *url.URL, extent *apiv1.ListExtent) *Pager {

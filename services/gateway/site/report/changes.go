@@ -35,7 +35,7 @@ func showChanges(s *tabs.Selection) error {
 		Caption: r.Say("page/known-n", "n", len(list.Revisions)),
 		Columns: []string{r.Say("page/decision"), r.Say("page/known-before"), r.Say("page/known-after"), r.Say("page/why")},
 	}
-	revisions, pager := onPage(s.URL, list.Revisions, changesPerPage)
+	revisions, pager := doc.OnPage(s.URL, list.Revisions, changesPerPage)
 	for _, revision := range revisions {
 		titles, err := rpc.GetTitles.Call(s.Context(), s.API, &apiv1.GetTitlesRequest{
 			Workspace: s.Workspace(), Initiative: s.InitiativeOf(revision.Decision).Initiative, Decision: revision.Decision,

@@ -38,16 +38,14 @@ func showDepartmentData(s *tabs.Selection) error {
 		return err
 	}
 
-	var blocks []doc.Block
+	var content sheet
 	if s.ReadsDepartment() {
-		cite, err := citeSection(s, s.Links)
-		if err != nil {
-			return err
-		}
-		blocks = append(blocks, r.downloads(s), cite, r.otherSources(s))
+		content = newSheet(r.downloads(s))
+		content.Cite, content.After = newCiteButton(s), []doc.Block{r.otherSources(s)}
 	}
-	blocks = append(append(blocks, r.method()), r.OptionalList("readers", "page/readers", r.readerLinks(s))...)
-	return s.ShowTab(tabs.Data, dataTemplate, dataTab{Sheet: newSheet(blocks...)})
+	content.After = append(append(content.After, r.method()), r.OptionalList("readers", "page/readers", r.readerLinks(s))...)
+	doc.SetLevels(content.After, 2)
+	return s.ShowTab(tabs.Data, dataTemplate, dataTab{Sheet: content})
 }
 
 func showTerritoryData(s *tabs.Selection) error {

@@ -25,7 +25,7 @@ func showGroups(s *tabs.Selection) error {
 	}
 
 	groups := selectedGroups(s)
-	listed, pager := onPage(s.URL, groups, groupsPerPage)
+	listed, pager := doc.OnPage(s.URL, groups, groupsPerPage)
 	byGroup, drawn, err := r.groupsOfTab(s, listed, len(groups))
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ func showProposals(s *tabs.Selection) error {
 	}
 
 	own := slices.DeleteFunc(slices.Clone(r.headline().GetProposals()), func(p *apiv1.ProposalRow) bool { return !p.ByUser })
-	own, pager := onPage(s.URL, own, proposalsPerPage)
+	own, pager := doc.OnPage(s.URL, own, proposalsPerPage)
 	var items []string
 	for _, proposal := range own {
 		items = append(items, proposal.Item)

@@ -1,10 +1,6 @@
 package report
 
 import (
-	"net/url"
-	"strconv"
-
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -16,7 +12,8 @@ var sheetTemplate = tabs.NewTemplate(templates, "sheet.html")
 type sheet struct {
 	Blocks []doc.Block
 	Pager  *doc.Pager
-	// After follows the pager.
+	Cite   *citeButton
+	// After follows the pager and the button.
 	After []doc.Block
 }
 
@@ -25,13 +22,12 @@ func newSheet(blocks ...doc.Block) sheet {
 	return sheet{Blocks: blocks}
 }
 
-// onPage returns the entries of the page that the address asks for.
-func onPage[T any](address *url.URL, entries []T, perPage int) ([]T, *doc.Pager) {
-	pages := max(1, (len(entries)+perPage-1)/perPage)
-	number, _ := strconv.Atoi(address.Query().Get("page"))
-	number = min(max(number, 1), pages)
-	return entries[(number-1)*perPage : min(number*perPage, len(entries))],
-		doc.NewPager(address, &apiv1.ListExtent{Number: uint32(number), Pages: uint32(pages)})
+// citeButton is the form that stores the table of a page as a citation.
+type citeButton struct{ Action, Person string }
+
+// newCiteButton cites the decisions of a department, or a territory's Table 3.
+func newCiteButton(s *tabs.Selection) *citeButton {
+	return &citeButton{s.Links.ForFiles().At(doc.WorkspaceAddress(s.Workspace(), "/citations")), s.Caller().Account}
 }
 
 // allMattersNote stands beside what the filter by matter cannot narrow.

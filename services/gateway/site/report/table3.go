@@ -15,7 +15,6 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -26,8 +25,7 @@ import (
 
 const table3Path, toolsQuestion = "/table3", "tools"
 
-// notInTable3 are the filters that do not apply, because the survey asks about whole departments.
-var notInTable3 = []string{"initiative", "matter", "scope", "area", "stage", "kind"}
+var notInTable3 = append([]string{"matter"}, files.NotInTable3...)
 
 var (
 	questions    = []string{"role", "tools", "engages", "areas", "extent"}
@@ -51,7 +49,7 @@ type table3Page struct {
 	Kept        url.Values
 }
 
-// showTable3 reads the territory from the parameter "place", because citations have it there.
+// showTable3 reads the territory from the parameter "place".
 func showTable3(r *site.Request) error {
 	list, code, _ := strings.Cut(strings.TrimPrefix(r.URL.Query().Get("place"), "nation"), "/")
 	r.URL.RawQuery = files.WithoutParameters(r.Request, notInTable3...).URL.RawQuery
@@ -61,21 +59,15 @@ func showTable3(r *site.Request) error {
 }
 
 func loadTable3(s *tabs.Selection) (*apiv1.GetTable3Response, error) {
-	request := &apiv1.GetTable3Request{Period: proto.CloneOf(s.Filter.Period), Regional: s.Links.Place != ""}
-	return rpc.GetTable3.Call(s.Context(), s.API, request)
+	return s.Files.Table3(s.Context(), proto.CloneOf(s.Filter.Period), s.Territory)
 }
 
 func renderTable3(s *tabs.Selection) error {
-	if err := s.DefaultToFullYear(citeParameter); err != nil {
+	if err := s.DefaultToFullYear(); err != nil {
 		return err
 	}
 
 	table, err := loadTable3(s)
-	if err != nil {
-		return err
-	}
-	here := s.Links.With("place", s.Links.Place)
-	cite, err := citeSection(s, here)
 	if err != nil {
 		return err
 	}
@@ -86,7 +78,8 @@ func renderTable3(s *tabs.Selection) error {
 	}
 	input.Rules = table.Rules
 	r := newTerritoryReport(s.Locale(), input)
-	content := table3Page{Sheet: newSheet(append(r.table3(table), cite)...), Kept: here.Without("ws").Query}
+	content := table3Page{Sheet: newSheet(r.table3(table)...), Kept: s.Links.With("place", s.Links.Place, "ws", "").Query}
+	content.Sheet.Cite = newCiteButton(s)
 	for _, department := range s.Territory.Departments {
 		content.Departments = append(content.Departments, forms.Option{Value: department.Id, Text: export.DepartmentName(department)})
 	}
@@ -136,11 +129,8 @@ func isAnswered(row *apiv1.Table3Row) bool {
 	return row.Evidenced.GetOf() > 0 && row.Answerable
 }
 
-// knowsOnlyYes reports whether the record cannot answer "no": a focus group may be held outside Tavolo. A citation
-// keeps the counts of its file.
-func (r report) knowsOnlyYes(row *apiv1.Table3Row) bool {
-	return row.Item == toolsQuestion && r.input.Filter.GetPeriod().GetKnownAt() == nil
-}
+// knowsOnlyYes reports whether the record cannot answer "no": a focus group may be held outside Tavolo.
+func knowsOnlyYes(row *apiv1.Table3Row) bool { return row.Item == toolsQuestion }
 
 func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.GetTable3Response) []doc.Block {
 	table := r.Table("page/t3-caption", "page/ask-option")
@@ -154,7 +144,7 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 		}
 	}
 
-	isRecorded, isMinimum := slices.ContainsFunc(rows, isAnswered), slices.ContainsFunc(rows, r.knowsOnlyYes)
+	isRecorded, isMinimum := slices.ContainsFunc(rows, isAnswered), slices.ContainsFunc(rows, knowsOnlyYes)
 	if isMinimum {
 		addColumn("page/territory-record", r.recordedMinimum)
 	} else if isRecorded {
@@ -174,9 +164,6 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 	blocks := []doc.Block{{Table: table}}
 	if slices.ContainsFunc(rows, func(row *apiv1.Table3Row) bool { return row.NotConfirmed+row.Questioned > 0 }) {
 		blocks = append(blocks, r.Note("page/table3-apart"))
-	}
-	if rows[0].Item == toolsQuestion {
-		blocks = append(blocks, doc.Note(firstpagetext.NoTools(string(r.Locale))))
 	}
 	return append(blocks, r.table3Intervals(rows, whole.Population))
 }
@@ -228,7 +215,7 @@ func (r territoryReport) withDepartments(figure string, row *apiv1.Table3Row) do
 
 // recordedAnswer words what the records of a row's departments say.
 func (r report) recordedAnswer(row *apiv1.Table3Row) string {
-	if r.knowsOnlyYes(row) && row.Option == "no" {
+	if knowsOnlyYes(row) && row.Option == "no" {
 		return r.Say("page/t3-not-recorded")
 	}
 	return r.optionName(row)

@@ -10,7 +10,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-func TestOnlyCitationsSayNoOnTools(t *testing.T) {
+func TestTable3NeverSaysNoOnTools(t *testing.T) {
 	t.Parallel()
 
 	for _, test := range []struct {
@@ -20,7 +20,7 @@ func TestOnlyCitationsSayNoOnTools(t *testing.T) {
 	}{
 		{0, nil, "Not recorded", "Not recorded"},
 		{2, nil, "Not recorded", "At least 2 of 11"},
-		{2, &timestamppb.Timestamp{Seconds: 1}, "8 of 10", "2 of 10"},
+		{2, &timestamppb.Timestamp{Seconds: 1}, "Not recorded", "At least 2 of 11"},
 	} {
 		row := func(option string, n uint32) *apiv1.Table3Row {
 			return &apiv1.Table3Row{Item: "tools", Option: option, Answerable: true, Missing: 1, Evidenced: &apiv1.TableShare{N: n, Of: 10}}

@@ -64,6 +64,7 @@ const ofEvaluator = (visit) => ({ reader: "evaluator", whole, unfolds: true, ...
 const layoutOnly = (visit) => ({ reader: "evaluator", ...visit });
 const variant = (query) => ofEvaluator({ query, isVariant: true });
 const personOfEvaluator = ofEvaluator(); // her number is drawn at random, so the setup adds it
+const [citedDecisions, citedTable3] = [ofEvaluator(), ofEvaluator()]; // the setup adds their ids
 const ownSetting = (part) => ({ reader: "member", part, query: `?show=${part}` });
 
 // The visits to each route: `reader`, `query`, `whole`, `unfolds`, `next` and values of wildcards. A route that is not
@@ -161,6 +162,7 @@ const visits = {
   "/w/{workspace}/audit/data": [ofEvaluator()],
   "/w/{workspace}/audit/changes": [ofEvaluator({ query: `?knownAt=${dayIn(0)}` })],
   "/table3": [ofEvaluator(), variant("?place=macro5/north_east")],
+  "/citations/{citation}": [citedDecisions, citedTable3],
   "/territory": [ofEvaluator({ unfolds: true })],
   "/territory/{list}/{code}": [ofEvaluator(), layoutOnly({ code: "20" })],
   "/territory/decisions": [ofEvaluator({ query: "?cautions=open" })],
@@ -209,6 +211,8 @@ before(async () => {
   personOfEvaluator.number = groups[0].table.people[0].number;
 
   const contexts = { facilitator, member, visitor, operator, evaluator: await evaluatorIn(browser, tavolo) };
+  citedDecisions.citation = await cite(contexts.evaluator, `/v1/workspaces/${workspace}/snapshot`);
+  citedTable3.citation = await cite(contexts.evaluator, "/v1/table3/snapshot");
   for (const [reader, context] of Object.entries(contexts)) {
     context.on(
       "request",
@@ -222,6 +226,11 @@ after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
+
+async function cite(context, path) {
+  const response = await context.request.post(tavolo.base + path, { headers: { Origin: tavolo.base } });
+  return (await response.json()).address.split("/").at(-1);
+}
 
 // addSubjects records one of everything that a route can be about.
 async function addSubjects(giulia, lia, liasBrowser) {

@@ -479,3 +479,13 @@ CREATE TABLE IF NOT EXISTS ended_evaluation (
 CREATE TABLE IF NOT EXISTS converted (
 	name TEXT PRIMARY KEY
 ) STRICT, WITHOUT ROWID;
+
+-- The tables that were cited. A citation is printed in papers, so it outlasts the account that created it.
+CREATE TABLE IF NOT EXISTS citation (
+	id          TEXT PRIMARY KEY,
+	account     TEXT REFERENCES account (id) ON DELETE SET NULL, -- against whose limit it counts; NULL: no one's
+	departments TEXT NOT NULL,     -- JSON: the sorted ids of all its departments, also those of other servers
+	created     INTEGER NOT NULL,
+	content     BLOB NOT NULL      -- Citation, which has no name or text of a person
+) STRICT;
+CREATE INDEX IF NOT EXISTS citation_by_account ON citation (account, created);

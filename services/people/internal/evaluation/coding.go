@@ -1,5 +1,6 @@
 // Package evaluation stores the work of evaluators. It holds their codings (manual classifications of decisions and
-// texts, as in qualitative research), and a log of the pages that they and administrators opened.
+// texts, as in qualitative research), the tables that they cited, and a log of the pages that they and
+// administrators opened.
 package evaluation
 
 import (
@@ -49,6 +50,9 @@ func Endpoints(db *accountdb.DB) []bus.Endpoint {
 		bus.Handle(peoplecall.Coding, classificationHandler.classifyRoles),
 		bus.Handle(peoplecall.Theming, classificationHandler.assignThemes),
 		bus.Handle(peoplecall.ListCodings, classificationHandler.list),
+
+		bus.Handle(peoplecall.Cite, citations{db}.cite),
+		bus.Handle(peoplecall.GetCitation, citations{db}.get),
 
 		bus.Handle(peoplecall.RecordAccess, accessLog.record),
 		bus.Handle(peoplecall.ListEvaluators, accessLog.listEvaluators),

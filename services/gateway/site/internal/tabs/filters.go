@@ -132,7 +132,7 @@ func (s *Selection) recordFields() []field {
 	for i := range days {
 		days[i].Value = s.Links.Query.Get(days[i].Name)
 	}
-	// A field for a day would lose the seconds of a citation.
+	// A field for a day would lose the time of an instant.
 	days = slices.DeleteFunc(days, func(day field) bool { return len(day.Value) > len(time.DateOnly) })
 
 	who := s.list("who", "page/report-whose", "page/users-strict")

@@ -28,10 +28,10 @@ func (s *Selection) ReportOn(year int) doc.Link {
 	return doc.Link{Text: s.Say("page/overview-report-of", "year", year), Href: s.Links.InYear(year).Report()}
 }
 
-// DefaultToFullYear selects the latest year that has ended and has decisions, unless the address has a time or one of
-// the given parameters. If the whole record stays selected, the page's links say so.
-func (s *Selection) DefaultToFullYear(unless ...string) error {
-	if year := s.latestFullYear(); year != 0 && !slices.ContainsFunc(slices.Concat(timeParameters, unless), s.URL.Query().Has) {
+// DefaultToFullYear selects the latest year that has ended and has decisions, unless the address has a time. If the
+// whole record stays selected, the page's links say so.
+func (s *Selection) DefaultToFullYear() error {
+	if year := s.latestFullYear(); year != 0 && !slices.ContainsFunc(timeParameters, s.URL.Query().Has) {
 		s.Links = s.Links.InYear(year)
 		return s.parseFilter()
 	}
