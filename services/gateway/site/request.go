@@ -67,8 +67,16 @@ func (r *Request) MinSequence() uint64 {
 }
 
 // Redirect responds with 303 See Other. It always returns nil, so that handlers can return its result.
+//
+// The script that sends forms (web/src/pageforms.ts) gets the address with status 204, because a browser hides a
+// redirect from scripts.
 func (r *Request) Redirect(address string) error {
-	http.Redirect(r.Writer, r.Request, address, http.StatusSeeOther)
+	status := http.StatusSeeOther
+	if r.Method == http.MethodPost && r.Header.Get("Prefer") == "return=minimal" {
+		status = http.StatusNoContent
+	}
+
+	http.Redirect(r.Writer, r.Request, address, status)
 	return nil
 }
 

@@ -10,7 +10,6 @@ import (
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
-	"tavolo/services/gateway/web"
 )
 
 const contentTypeHTML = "text/html; charset=utf-8"
@@ -79,7 +78,7 @@ func (r *Request) render(status int, page doc.Page) ([]byte, error) {
 
 	return forms.RewriteForms(body.Bytes(), forms.RewriteOptions{
 		Lang: r.Locale(), Voice: frame.Voice, RequestURL: r.URL, PageURL: r.pageAddress(), Unsaved: r.unsavedInput(status),
-		Drafts: forms.Drafts{Script: web.DraftsScript(), Account: frame.Person, SharedDevice: frame.Reader.Shared},
+		Drafts: forms.Drafts{Account: frame.Person, SharedDevice: frame.Reader.Shared},
 	}), nil
 }
 

@@ -85,10 +85,10 @@ const grouped = together({
 });
 const scripts = await bundle([grouped, copies((await bundle([grouped], false)).metafile.outputs)], true);
 
-// For the server's pages, which load nothing else of the client. The two scripts share one store.
+// For the server's pages, which load nothing else of the client.
 const forPages = { outdir: assets, entryNames: "[name]-[hash]", bundle: true, format: "esm", minify: true, ...forOldest };
 await esbuild.build({
-  ...forPages, entryPoints: ["src/pagedevice.ts", "src/pagedrafts.ts"], splitting: true, chunkNames: "page-[hash]", legalComments: "none",
+  ...forPages, entryPoints: ["src/pagedevice.ts"], splitting: true, chunkNames: "page-[hash]", legalComments: "none",
   jsx: "automatic", jsxImportSource: "preact", define: { wordsVersion: JSON.stringify(wordsVersion) }, plugins: [together({}), styles],
 });
 

@@ -93,11 +93,8 @@ var MinutesStyle = sync.OnceValue(func() string { return findAsset("minutes-*.cs
 // PeopleStyle returns the URL of the style sheet for the tab People and a person's year, or "".
 var PeopleStyle = sync.OnceValue(func() string { return findAsset("people-*.css") })
 
-// DraftsScript returns the URL of the script that keeps drafts on the server's pages, or "" if the client was not built.
-var DraftsScript = sync.OnceValue(func() string { return findAsset("pagedrafts-*.js") })
-
-// DeviceScript returns the URL of the script with which the server's pages delete an offline copy that is no longer
-// needed and notice unsent words, or "" if the client was not built.
+// DeviceScript returns the URL of the script with which the server's pages send their forms, keep drafts and look after
+// the offline copy, or "" if the client was not built.
 var DeviceScript = sync.OnceValue(func() string { return findAsset("pagedevice-*.js") })
 
 // findAsset returns the URL path of the embedded asset that matches the glob pattern, or "" unless exactly one matches.

@@ -10,6 +10,7 @@ const Impersonal Voice = 1
 var impersonalKeys = map[string]string{
 	"page/draft-discard":        "page/impersonal-draft-discard",
 	"page/draft-restored":       "page/impersonal-draft-restored",
+	"page/form-unconfirmed":     "page/impersonal-form-unconfirmed",
 	"page/frame-account-notice": "page/impersonal-account-notice",
 	"page/frame-person":         "page/impersonal-person",
 	"page/frame-profile":        "page/impersonal-profile",

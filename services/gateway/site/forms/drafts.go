@@ -4,38 +4,30 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"html"
 	"slices"
 )
 
-// The browser keeps a draft of every <textarea> (see web/src/pagedrafts.ts). A template may set these attributes:
+// The browser keeps a draft of every <textarea> and of every line of text, with the other choices of their form (see
+// web/src/pagedrafts.ts). A template may set these attributes:
 //
 //   - data-draft="ID" names the field, where its form's hidden values change between two visits;
-//   - data-no-draft keeps none, where nothing tells one writer from the next.
+//   - data-no-draft keeps none, where nothing tells one writer from the next;
+//   - autocomplete="off" keeps none of a single line, such as a code.
 
-// Drafts describes for whom the browser keeps drafts, and with which script.
+// Drafts describes for whom the browser keeps drafts.
 type Drafts struct {
-	// Script is empty if the program was built without the client.
-	Script string
 	// Account is empty for a visitor.
 	Account      string
 	SharedDevice bool
 }
 
-// markDraftFields gives each <textarea> a name that is the same at the next visit, and loads the script.
+// markDraftFields gives each field with a draft a name that is the same at the next visit.
 func (m *markup) markDraftFields(opts RewriteOptions) {
-	if opts.Drafts.Script == "" || m.bodyStart == nil {
-		return
-	}
-
 	seen := map[string]int{}
 	for _, form := range m.forms {
-		if form.isSecret() {
-			continue
-		}
-
 		for _, field := range form.textFields() {
-			if field.tag() != "textarea" || field.hasAttr("readonly") || field.hasAttr("data-no-draft") {
+			if form.isSecret() || !field.keepsDraft(opts.Drafts) {
+				field.removeAttr("data-draft")
 				continue
 			}
 
@@ -48,13 +40,28 @@ func (m *markup) markDraftFields(opts RewriteOptions) {
 			hash := sha256.Sum256(fmt.Appendf(nil, "%s %s %d", opts.PageURL.Path, id, seen[id]))
 			field.setAttr("data-draft", hex.EncodeToString(hash[:12]))
 			// After "back", the browser itself would restore the text, also for the next person at a shared tablet.
-			field.setAttr("autocomplete", "off")
+			if !field.hasAttr("autocomplete") {
+				field.setAttr("autocomplete", "off")
+			}
 		}
 	}
 
-	if len(seen) > 0 {
-		m.bodyStart.htmlAfter += draftsScript(opts)
+	if len(seen) > 0 && m.bodyStart != nil {
+		m.bodyStart.setAttr("data-account", opts.Drafts.Account)
+		m.bodyStart.toggleAttr("data-shared", opts.Drafts.SharedDevice)
+		m.bodyStart.setAttr("data-restored", opts.say("page/draft-restored"))
+		m.bodyStart.setAttr("data-discard", opts.say("page/draft-discard"))
 	}
+}
+
+// A visitor's single lines are names and addresses, which the next visitor must not find.
+func (c *control) keepsDraft(drafts Drafts) bool {
+	if c.hasAttr("readonly") || c.hasAttr("data-no-draft") {
+		return false
+	}
+
+	isLine := slices.Contains([]string{"", "text", "email", "url"}, c.attr("type"))
+	return c.tag() == "textarea" || isLine && drafts.Account != "" && c.attr("autocomplete") != "off"
 }
 
 func (f *markupForm) hiddenValues() (values []string) {
@@ -66,16 +73,12 @@ func (f *markupForm) hiddenValues() (values []string) {
 	return values
 }
 
-func draftsScript(opts RewriteOptions) string {
-	shared := ""
-	if opts.Drafts.SharedDevice {
-		shared = " data-shared"
+// addSendingTexts gives web/src/pageforms.ts its words.
+func (m *markup) addSendingTexts(opts RewriteOptions) {
+	if m.bodyStart != nil {
+		m.bodyStart.setAttr("data-sending", opts.say("page/form-sending"))
+		m.bodyStart.setAttr("data-unconfirmed", opts.say("page/form-unconfirmed"))
 	}
-	return fmt.Sprintf(`<script type="module" id="drafts" src="%s" data-account="%s" data-restored="%s"`+
-		` data-discard="%s"%s></script>`,
-		html.EscapeString(opts.Drafts.Script), html.EscapeString(opts.Drafts.Account),
-		html.EscapeString(opts.say("page/draft-restored")), html.EscapeString(opts.say("page/draft-discard")),
-		shared)
 }
 
 func (o RewriteOptions) say(key string) string { return o.Lang.Say(o.Voice.Key(key)) }

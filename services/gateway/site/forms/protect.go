@@ -19,7 +19,7 @@ import (
 //     action can be undone.
 //   - Switching the language keeps what was typed.
 //   - A rejected form keeps what was typed. If the page no longer has the field, the text is shown for copying.
-//   - The browser keeps a draft of each text of more than a line (see drafts.go), and nothing of a secret form
+//   - The browser keeps a draft of each text until Tavolo confirms it (see drafts.go), and nothing of a secret form
 //     (see secrets.go).
 //   - A screen reader says who reads the entry (see readers.go).
 //
@@ -97,6 +97,7 @@ func RewriteForms(page []byte, opts RewriteOptions) []byte {
 	}
 	parsed.describeByReaders()
 	parsed.markDraftFields(opts)
+	parsed.addSendingTexts(opts)
 	parsed.protectSecretForms(opts)
 
 	return parsed.bytes()
@@ -270,7 +271,7 @@ func (f *markupForm) restoreInput(sent sentForm) {
 		if pageFields[i].text() != sentField.text {
 			pageFields[i].setText(sentField.text)
 		}
-		pageFields[i].toggleAttr("data-unsaved", pageFields[i].tag() == "textarea")
+		pageFields[i].toggleAttr("data-unsaved", true)
 		for _, details := range f.enclosingDetails {
 			details.toggleAttr("open", true)
 		}

@@ -10,7 +10,7 @@ func TestSecretFormsLeaveNothingToRestore(t *testing.T) {
 	t.Parallel()
 
 	address := &url.URL{Path: "/ask"}
-	opts := RewriteOptions{Lang: "en", RequestURL: address, PageURL: address, Drafts: Drafts{Script: "/drafts.js"}}
+	opts := RewriteOptions{Lang: "en", RequestURL: address, PageURL: address}
 	for attribute, isSecret := range map[string]bool{"": false, " data-secret": true} {
 		source := `<body><form method="post"` + attribute + `><textarea name="words"></textarea></form></body>`
 		page := RewriteForms([]byte(source), opts)

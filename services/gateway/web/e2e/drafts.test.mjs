@@ -48,6 +48,78 @@ test("Words for a meeting wait for their writer, and are gone once sent", async 
   assert.equal(await page.locator("textarea").inputValue(), "");
 });
 
+const proposing = `/w/${workspace}/i/${initiative}/items/new`;
+const sendButton = (page) => page.locator("main form button[type=submit]");
+
+async function proposals(title) {
+  const { items: all } = await call("GroupService/ListGroupItems", { initiative });
+  return all.map(({ item }) => item).filter((item) => item.title === title);
+}
+
+test("A proposal without a connection stays, also after the tab is closed", async () => {
+  const title = "Un corso di cucina";
+  const first = await group.at("ada", "it", proposing);
+  await first.locator("textarea").fill(title);
+  await first.context().setOffline(true);
+  await sendButton(first).click();
+  await first.getByRole("alert").getByText("Tavolo non ha confermato l'invio.").waitFor();
+  assert.equal(await first.locator("textarea").inputValue(), title);
+  await accessible(first, "a form that was not confirmed");
+  if (process.env.SHOTS) await first.screenshot({ path: `${process.env.SHOTS}/unconfirmed.png` });
+  await storedWith(first, '"command"');
+  await first.context().setOffline(false);
+  await first.close();
+
+  const page = await group.at("ada", "it", proposing);
+  await becomes(() => page.locator("textarea").inputValue(), title);
+  await sendButton(page).click();
+  await page.getByRole("listitem").getByText(title).waitFor();
+  await page.goto(tavolo.base + proposing);
+  await becomes(async () => (await everythingStored(page)).includes(title), false);
+});
+
+test("A proposal whose response was lost counts once, also after a reload", async () => {
+  const title = "Una gita al mare";
+  const page = await group.at("ada", "it", proposing);
+  await page.locator("textarea").fill(title);
+  await page.locator("select").selectOption("ITEM_PURPOSE_DECIDE");
+  await page.locator("input[type=number]").fill("15");
+  const loseResponse = async (route) => {
+    await route.fetch();
+    await route.abort();
+  };
+  await page.route("**/items/new", loseResponse, { times: 2 });
+  for (let press = 0; press < 2; press++) await sendButton(page).click();
+  await page.getByRole("alert").getByText("Tavolo non ha confermato l'invio.").waitFor();
+
+  await page.reload();
+  await becomes(() => page.locator("textarea").inputValue(), title);
+  assert.equal(await page.locator("input[type=number]").inputValue(), "15");
+  await sendButton(page).click();
+  await page.getByRole("listitem").getByText(title).first().waitFor();
+  assert.equal((await proposals(title)).length, 1);
+});
+
+test("A refused text keeps its draft, and so does one that is sent after signing out", async () => {
+  const title = "Un tavolo da ping pong";
+  const page = await group.at("elena", "it", proposing);
+  await page.locator("textarea").fill(title);
+  await page.locator("input[type=number]").fill("999999");
+  await sendButton(page).click();
+  await page.locator("main .problem").waitFor();
+  await accessible(page, "a refused form");
+  await page.reload();
+  await becomes(() => page.locator("textarea").inputValue(), title);
+
+  const cookies = await page.context().cookies();
+  await page.context().clearCookies();
+  await sendButton(page).click();
+  await page.context().addCookies(cookies);
+  await page.goto(tavolo.base + proposing);
+  await becomes(() => page.locator("textarea").inputValue(), title);
+  assert.deepEqual(await proposals(title), []);
+});
+
 test("The next person at a shared tablet does not get the draft", async () => {
   const tablet = await browser.newContext();
   const person = { grant: "GRANT_TAKE_PART", shared: true };

@@ -1,6 +1,6 @@
 // Visits every page of the routing table and of the client once (routes.txt), and checks the standard of all screens:
-// one heading that names it, at most one filled button, no id or code, the privacy notice before a name, and a
-// layout that holds on phones and laptops.
+// one heading that names it, at most one filled button, no id or code, the privacy notice before a name, a
+// layout that holds on phones and laptops, and forms that stay without a connection.
 //
 // Axe and readability run for the pages marked `whole`, and a member's main pages are read in all three languages.
 // With EVERY_CHECK=1, every page gets all of that, at more widths, and the visits marked `variant` are added.
@@ -367,6 +367,36 @@ async function unfold(page) {
   await settled(page);
 }
 
+// pressEveryForm runs in the page. It returns the forms that did not stay with a notice, and the texts without a draft.
+// Secret forms retry by themselves, and a form that lacks a passkey asks for that first.
+async function pressEveryForm(notice) {
+  const faults = [];
+  for (const form of document.querySelectorAll(
+    "main form[method=post]:not([role=search], [data-secret], [data-passkey])",
+  )) {
+    const button = form.querySelector("button:not([type=button], [hidden], [data-download])");
+    if (!button) continue;
+
+    button.form.noValidate = true;
+    button.form.requestSubmit(button);
+    while (button.matches("[aria-busy=true]")) await new Promise((resolve) => setTimeout(resolve, 10));
+    if (!form.querySelector(":scope > [role=alert]")?.textContent.includes(notice)) faults.push(button.textContent);
+    for (const field of form.querySelectorAll("textarea:not([data-draft], [data-no-draft])")) faults.push(field.name);
+  }
+  return faults;
+}
+
+async function checkFormsOffline(page) {
+  if (!(await page.evaluate(() => document.querySelector("body.page main form[method=post]") !== null))) return;
+
+  await page.context().setOffline(true);
+  try {
+    assert.deepEqual(await page.evaluate(pressEveryForm, "Tavolo non ha confermato l'invio."), []);
+  } finally {
+    await page.context().setOffline(false);
+  }
+}
+
 test("The lists of this test name only routes that exist", () => {
   const listed = Object.keys({ ...visits, ...notPages });
   assert.deepEqual(
@@ -405,6 +435,7 @@ test("Every page meets the standard of all screens", async (t) => {
         await inspect(page, "it", report);
       }
       assert.deepEqual(complaints.flat(), []);
+      await checkFormsOffline(page);
     });
   }
   assert.deepEqual(outside, [], "no other server is contacted");

@@ -27,7 +27,11 @@ after(async () => {
 
 const mainText = (page) => page.locator("main").textContent();
 const field = (name) => admin.locator(`textarea[name=${name}]`);
-const press = (name) => Promise.all([admin.waitForEvent("load"), admin.getByRole("button", { name }).click()]);
+const press = (name) =>
+  admin
+    .getByRole("button", { name })
+    .click()
+    .then(() => admin.waitForLoadState());
 
 async function countSheets(page, name) {
   const path = process.env.SHOTS && join(process.env.SHOTS, `${name}.pdf`);

@@ -254,10 +254,10 @@ for (const javaScriptEnabled of [true, false]) {
     await press(page, "Vota");
     await shows(page, /urna/);
 
-    // An ordinary form, which shows that the search finds what the browser keeps.
+    // A form that the browser itself sends, which shows that the search finds what it keeps.
     await page.goto(`${tavolo.base}/rispondi`);
     await page.getByLabel("Il codice").fill("KXWR TPQM");
-    await page.keyboard.press("Enter");
+    await page.getByLabel("Il codice").evaluate(({ form }) => form.submit());
     await shows(page, /Questo codice non/);
 
     await page.goto(tavolo.base + minutes);

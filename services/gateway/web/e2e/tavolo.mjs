@@ -11,6 +11,7 @@ import { promisify } from "node:util";
 import { chromium } from "playwright-core";
 import { shareClock } from "./clock.mjs";
 import { findBrowser } from "./findbrowser.mjs";
+import { waitForForms } from "./formwait.mjs";
 import { divertVoice } from "./screenreader.mjs";
 import { nowhere } from "./typed.mjs";
 
@@ -174,6 +175,7 @@ async function launch(executablePath, more = []) {
     const context = await make({ reducedMotion: "reduce", locale: "it-IT", ...options }); // drawing animations costs processor time
     await shareClock(context);
     await context.addInitScript(divertVoice);
+    context.once("page", waitForForms);
     // Without service workers, a facilitator's browser does not fetch the whole client for its copy.
     if (!offlineCopy) await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
     return context;
@@ -192,6 +194,7 @@ export async function startLaptop(profile, { whole = false, ...options } = {}) {
   const context = await chromium.launchPersistentContext(profile, { executablePath: findBrowser({ whole }), args: flags, reducedMotion: "reduce", locale: "it-IT", ...options });
   await shareClock(context);
   await context.addInitScript(divertVoice);
+  context.once("page", waitForForms);
   const devtools = await context.browser().newBrowserCDPSession();
   const kill = async () => {
     const closed = new Promise((resolve) => context.once("close", resolve));

@@ -1,10 +1,14 @@
 // Runs on every page of the server, and looks after what the client keeps in this browser.
 import { openStore, unlessSlow } from "./offline/drafts";
 import { hasEntries, unsentWork } from "./offline/unsentwork";
+import { keepDrafts } from "./pagedrafts";
+import { sendForms } from "./pageforms";
 import { closeWhenRightEnds } from "./pagerights";
 import { sendSecretForms } from "./pagesecrets";
 
-sendSecretForms();
+sendSecretForms(); // first, so that sendForms leaves them alone
+sendForms();
+keepDrafts();
 closeWhenRightEnds();
 
 // The dialog waits for the font, and does not return with the page.
@@ -36,10 +40,9 @@ const known = unlessSlow(openStore()).then(() => {
 });
 
 // Only the client can list and send all that is unsent, so it asks before a shared device passes on (entering/passing.tsx).
-const passing = document.querySelector<HTMLFormElement>('header form[action="/me/switch"]');
-const account = passing?.querySelector<HTMLInputElement>("[name=person]")?.value;
-passing?.addEventListener("click", (event) => {
-  const choice = (event.target as Element).closest<HTMLElement>("button, a");
+addEventListener("click", (event) => {
+  const choice = (event.target as Element).closest<HTMLElement>('header form[action="/me/switch"] :is(button, a)');
+  const account = choice?.closest("form")?.querySelector<HTMLInputElement>("[name=person]")?.value;
   if (!choice || !account || (isKnown && unsentWork(account).length === 0)) return;
 
   event.preventDefault();

@@ -1,12 +1,19 @@
 // Sends the secret forms of the server's pages (site/forms/secrets.go) without a navigation. A browser writes the body of
 // a navigation into its files, so that it can restore the tab.
-const patience = 20_000; // milliseconds
-const retryAfter = 2_000; // milliseconds
-const noticeAfter = 1_000; // milliseconds
+import {
+  type Submission,
+  keepActions,
+  newNotice,
+  noticeAfter,
+  post,
+  showNotice,
+  showPage,
+  submissionOf,
+} from "./pagepost";
 
-interface Secret {
-  action: URL;
-  body: URLSearchParams;
+const retryAfter = 2_000; // milliseconds
+
+interface Secret extends Submission {
   notice: Element;
 }
 
@@ -25,39 +32,21 @@ function setWaiting(secret: Secret | undefined): void {
 
 const passingFailures = [503, 504]; // not 429, which also refuses a guessed code
 
-// post resolves to undefined unless Tavolo itself gives a final response.
-// The security policy lets only XMLHttpRequest parse a page.
-function post({ action, body }: Secret): Promise<XMLHttpRequest | undefined> {
-  return new Promise((resolve) => {
-    const request = Object.assign(new XMLHttpRequest(), { responseType: "document", timeout: patience });
-    request.onloadend = () => {
-      const isFinal = request.getResponseHeader("Tavolo-Correlation") && !passingFailures.includes(request.status);
-      resolve(isFinal ? request : undefined);
-    };
-    request.open("POST", action);
-    request.setRequestHeader("Accept", "text/html");
-    request.send(body);
-  });
-}
-
 // show replaces the part of the page that the action's fragment names. Without one it follows a redirect, or replaces
-// the whole content.
+// the whole page.
 function show({ responseURL, responseXML }: XMLHttpRequest, action: URL): void {
   const part = responseXML?.getElementById(action.hash.slice(1));
-  const content = part ?? (responseURL === action.href.split("#")[0] ? responseXML?.getElementById("main") : null);
-  if (!content) {
+  if (part) {
+    keepActions(part, action);
+    document.getElementById(part.id)?.replaceWith(part);
+    part.focus();
+  } else if (responseXML && responseURL === action.href.split("#")[0]) {
+    showPage(responseXML, action);
+  } else {
     location.assign(responseURL);
     return;
   }
-
-  // The buttons for the languages may belong to a form that is gone now.
-  const languages = !part && responseXML?.querySelector(".languages");
-  if (languages) document.querySelector(".languages")?.replaceWith(languages);
-
-  for (const form of content.querySelectorAll("form:not([action])")) form.setAttribute("action", action.href);
-  document.getElementById(content.id)?.replaceWith(content);
-  content.focus();
-  noteAnswered(content);
+  noteAnswered(part ?? document.body);
 }
 
 // Answers on perceived influence are secret, so only the device knows that they were given (parts/influence.ts).
@@ -80,7 +69,7 @@ async function sendWaiting(): Promise<void> {
     const response = await post(sent);
     if (waiting !== sent) continue;
 
-    if (response) {
+    if (response && !passingFailures.includes(response.status)) {
       setWaiting(undefined);
       show(response, sent.action);
     } else {
@@ -91,21 +80,11 @@ async function sendWaiting(): Promise<void> {
 }
 
 function submit(form: HTMLFormElement, button: HTMLButtonElement | null): void {
-  const body = new URLSearchParams([...new FormData(form)] as string[][]);
-  if (button?.name) body.append(button.name, button.value);
-
-  const action = new URL(form.getAttribute("action") ?? location.pathname + location.search, location.href);
-  const notice = Object.assign(document.createElement("p"), { className: "notice", textContent: form.dataset.secret });
-  notice.setAttribute("role", "alert");
-  const secret = { action, body, notice };
+  const secret = { ...submissionOf(form, button), notice: newNotice(form.dataset.secret) };
   setWaiting(secret);
   if (!isSending) void sendWaiting();
 
-  setTimeout(() => {
-    if (waiting !== secret) return;
-    form.append(notice);
-    notice.scrollIntoView({ block: "nearest" });
-  }, noticeAfter);
+  setTimeout(() => waiting === secret && showNotice(form, secret.notice), noticeAfter);
 }
 
 export function sendSecretForms(): void {
