@@ -11,13 +11,14 @@ import (
 
 // The codes of Summary.circumstances, where the contract describes them.
 const (
-	Claimed      = "claimed"
-	Consent      = "consent"
-	Veto         = "veto"
-	Overruled    = "overruled"
-	RuleReplaced = "rule_replaced"
-	Denied       = "denied"
-	AskedAgain   = "asked_again"
+	Claimed          = "claimed"
+	Consent          = "consent"
+	Veto             = "veto"
+	Overruled        = "overruled"
+	RuleReplaced     = "rule_replaced"
+	Denied           = "denied"
+	AskedAgain       = "asked_again"
+	FewSecretBallots = "few_secret_ballots"
 )
 
 // Has reports whether a summary, which may be nil, states a circumstance.
@@ -50,6 +51,7 @@ func circumstances(vote *decision.State, h followup.History) (codes []string) {
 	add(RuleReplaced, isRuleReplaced)
 	add(Denied, isDenied)
 	add(AskedAgain, isDenied && h.Stage == followup.Replaced && vote.AskedAgainIn() != "" && !decision.IsTakenOver(vote))
+	add(FewSecretBallots, vote.SecretResult() != nil && vote.OnlyTotals())
 	return codes
 }
 

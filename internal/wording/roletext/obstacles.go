@@ -15,7 +15,7 @@ type Obstacle struct {
 // Obstacles selects and words those of a response, which the rules found by supposing that the person or side had come and
 // voted. wouldBeDecisive is true only if the result rests on no such guess about their part.
 func Obstacles(lang string, c Case, why *apiv1.WhyResponse) (shown []Obstacle, wouldBeDecisive bool) {
-	if len(why.Obstacles) == 0 || c.isQuestioned() {
+	if len(why.Obstacles) == 0 || c.isQuestioned() || c.isHiddenByFewBallots() {
 		return nil, false
 	}
 

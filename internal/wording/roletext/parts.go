@@ -76,6 +76,8 @@ var parts = map[ruleAndReason][byOthers + 1]string{
 
 func (c Case) part() string {
 	switch hadNoSay := role.Role(c.Judgement.GetRole()) == role.None; {
+	case c.isHiddenByFewBallots(): // also for the absent, who may have voted from home
+		return "few-secret-ballots"
 	case hadNoSay && c.Absence != "":
 		return string(c.Absence)
 	case outcomesummary.Has(c.Summary, outcomesummary.AskedAgain):
@@ -92,6 +94,12 @@ func (c Case) part() string {
 
 	byWay := parts[ruleAndReason{c.Judgement.GetRule(), c.reason()}]
 	return cmp.Or(byWay[c.way()], byWay[byVote])
+}
+
+// isHiddenByFewBallots is false for a side, whose sentence stands in approved minutes.
+func (c Case) isHiddenByFewBallots() bool {
+	return outcomesummary.Has(c.Summary, outcomesummary.FewSecretBallots) &&
+		c.Judgement.GetRule() == ruleUnusedVote && !role.IsGroup(c.Judgement.GetWho())
 }
 
 func (c Case) way() way {

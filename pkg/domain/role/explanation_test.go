@@ -25,7 +25,7 @@ import (
 var notFromMinutes = []string{
 	"page/part-they-asked-again", "page/part-they-questioned-before", "page/part-they-not-at-meeting",
 	"page/part-they-excused", "page/part-they-not-in-room", "page/part-they-advice-unused",
-	"page/settled-rule-replaced",
+	"page/part-they-few-secret-ballots", "page/settled-rule-replaced",
 }
 
 // rareSeeds draw what the quick run would miss, such as a no and a yes in one file, or a sole decider's claimed consensus.

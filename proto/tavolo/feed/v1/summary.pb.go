@@ -72,7 +72,7 @@ type Summary struct {
 	// What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), consent
 	// (the rule asks each voter for objections), veto (it stopped the proposal), overruled (whatever the label, others
 	// decided otherwise), rule_replaced (after the vote), denied (a member questions the agreement), asked_again (so a
-	// later meeting agreed anew).
+	// later meeting agreed anew), few_secret_ballots (fewer than five, so the record does not say who voted).
 	Circumstances []string `protobuf:"bytes,1500,rep,name=circumstances,proto3" json:"circumstances,omitempty"`
 	// `due` is the day of a task of the decision. The group has not decided that the whole is done by then. Only
 	// version 1.7.0 and earlier ones gave a decision such a day.

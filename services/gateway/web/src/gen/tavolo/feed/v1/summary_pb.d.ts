@@ -148,7 +148,7 @@ export declare type SummaryJson = {
    * What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), consent
    * (the rule asks each voter for objections), veto (it stopped the proposal), overruled (whatever the label, others
    * decided otherwise), rule_replaced (after the vote), denied (a member questions the agreement), asked_again (so a
-   * later meeting agreed anew).
+   * later meeting agreed anew), few_secret_ballots (fewer than five, so the record does not say who voted).
    *
    * @generated from field: repeated string circumstances = 1500;
    */
