@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { daysLeft, now } from "./clock.mjs";
-import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
+import { daysLeft, now, timeIn } from "./clock.mjs";
+import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
 import { readNotes, writeNotes } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
 import { everythingStored, holdDisk, leaveAsReleased, leftByReleased, storedWith } from "./stored.mjs";
-import { becomes, startBrowser, startLaptop, startTavolo, until, workspace } from "./tavolo.mjs";
+import { becomes, open, read, startBrowser, startLaptop, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const trip = "Gita di primavera";
 
@@ -182,6 +182,35 @@ test("An announced erasure leaves no words", async (t) => {
   await until("the erasure", async () => !(await tavolo.callAs(writer.context, "AccountService/GetMe", {})).account);
   await page.goto(`${tavolo.base}/enter`);
   await wordsGo(page);
+});
+
+test("The start page without a connection names a meeting in her language", async (t) => {
+  const { context } = await facilitator(t, "Lina", await browser.newContext({ viewport: phone, offlineCopy: true }));
+  const session = `${committee.initiative}:senza-titolo`;
+  const item = `${committee.initiative}:senza-titolo`;
+  await committee.call("SessionService/PrepareSession", { session, startsAt: timeIn(0) });
+  await committee.call("ItemService/ProposeItem", { item, title: { clear: trip } });
+  await committee.call("SessionService/SetAgenda", { session, items: [item] });
+
+  // A page of the server makes the copy, without the words of the client.
+  const page = await open(context, tavolo.base, "/", "it");
+  await until("the copy", () => hasCopy(page, session));
+  await page.goto(`${tavolo.base}/livez`);
+  await committee.call("SessionService/DescribeSession", {
+    session,
+    startsAt: timeIn(0),
+    place: { clear: "Sala blu" },
+  });
+  await page.goto(`${tavolo.base}/help`);
+  await until("the stable title in the copy", () => hasCopy(page, "Meeting of"));
+
+  await context.setOffline(true);
+  for (const path of [`/w/${workspace}/s/${session}`, "/"]) {
+    await page.goto(tavolo.base + path);
+    await read(page);
+    assert.doesNotMatch(await page.locator("body").textContent(), /Meeting of/);
+    if (path !== "/") await page.getByRole("heading", { name: /Incontro del/ }).waitFor();
+  }
 });
 
 test("Chrome 109 works, and older browsers are told", async (t) => {

@@ -25,11 +25,12 @@ async function begin(): Promise<void> {
   keepFocus();
   speakConnection();
   watch();
-  if (document.body.dataset.copy) await (await stored.then(loadDevice)).openCopy();
+  const words = speak(chosen());
+  if (document.body.dataset.copy) await (await Promise.all([stored, words]).then(loadDevice)).openCopy();
   const screen = fetchScreen();
   const known = recognise().catch(() => {}); // the screens say what they miss, and ask again
   const waited = new Promise((go) => setTimeout(go, politeness));
-  await Promise.all([stored, speak(chosen()), Promise.race([Promise.all([known, screen]), waited])]);
+  await Promise.all([stored, words, Promise.race([Promise.all([known, screen]), waited])]);
   followTranslations(); // before the first text: a browser may translate it at once
   render(<App />, document.getElementById("app")!);
 }

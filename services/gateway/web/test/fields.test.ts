@@ -54,7 +54,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
     NotebookView: "approved",
   },
   "It is a detail without which a meeting can be written.": {
-    SessionSummary: "untitled closedAt movedFrom calledOffAt calledOffBecause forgotten wholeDay partOf imported",
+    SessionSummary: "closedAt movedFrom calledOffAt calledOffBecause forgotten wholeDay partOf imported",
     MinutesView: "lapse",
     ParticipantView: "leftAt elsewhere forgottenBecause number mergedInto memberSince membershipEnd alike",
     ContributionView: "seconds answers reply enteredBy at amends takesUp corrections correctedAt",

@@ -3,6 +3,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { now } from "../clock";
 import { beginMeeting, eveningsAround, isCopyFull, isCutOff, nextOf } from "../offline/copy";
 import { me, runs } from "../me";
+import { meetingTitle } from "../notetexts";
 import { isPersistent, unsentEntries, writeUndated } from "../offline/entries";
 import { isWaiting, outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
@@ -67,7 +68,7 @@ function Ended({ book }: { book: Book }) {
       {closeWaits && mayBeDeleted() && <p>{t("web/copy-send-soon")}</p>}
       {next && (
         <A class="link" href={address.session(workspace, next.id)}>
-          {t("web/copy-next", { title: own(next.view.session?.title ?? "") })}
+          {t("web/copy-next", { title: own(meetingTitle(next.view.session)) })}
         </A>
       )}
       {!next && evenings.length > 0 && runs(workspace, initiative) && (

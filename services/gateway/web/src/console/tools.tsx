@@ -8,6 +8,7 @@ import { RoundChoices, Thumbs } from "../meeting/forms";
 import { current } from "../meeting/here";
 import { HandOver } from "../meeting/leading";
 import { OwnPresence } from "../meeting/presence";
+import { meetingTitle } from "../notetexts";
 import { Loaded } from "../parts/loaded";
 import { titleOf } from "../parts/summary";
 import { PeopleChips } from "../sheets/chips";
@@ -109,7 +110,7 @@ function MeetingTool({ book, tool }: { book: Book; tool: Tool }) {
           {(m) => (
             <m.InviteHere
               {...book}
-              title={book.view.session?.title ?? ""}
+              title={meetingTitle(book.view.session)}
               inRoom={book.view.session?.phase === "SESSION_PHASE_OPEN"}
             />
           )}

@@ -3,6 +3,7 @@ import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { beginMeeting, eveningsAround, keptGroups, leftOpen } from "../offline/copy";
 import { BeginButton } from "../meeting/begin";
 import { agendaOf } from "../meeting/here";
+import { meetingTitle } from "../notetexts";
 import { A, Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";
 import { address } from "../route";
@@ -45,7 +46,7 @@ export function KeptPlan({ workspace, view }: { workspace: string; view: Session
           {others.map(({ id, view, workspace }) => (
             <p key={id}>
               <A class="link" href={address.session(workspace, id)}>
-                {own(view.session?.title || t("web/session"))}
+                {own(meetingTitle(view.session))}
               </A>
             </p>
           ))}

@@ -1,5 +1,6 @@
 // What waits, in the header of the client's screens and of the server's pages.
 import { effect, signal } from "@preact/signals";
+import { meetingTitle } from "../notetexts";
 import { eveningOf } from "../offline/copy";
 import { keepingWords, meetingOf, thingsIn, workspaceOf } from "../offline/entries";
 import { type Unsent, isWaiting, outbox, unsent, whyWaiting } from "../offline/outbox";
@@ -34,8 +35,9 @@ addEventListener("beforeinput", () => {
 function linksTo(list: Unsent[]): Map<string, string> {
   const oneOfEach = new Map(list.map((u) => [meetingOf(u), workspaceOf(u)]));
   const links = [...oneOfEach].flatMap(([session, workspace]): [string, string][] => {
-    const title = session && eveningOf(workspace, session)?.view.session?.title;
-    return session ? [[address.session(workspace, session), title ? own(title) : t("web/waiting-meeting")]] : [];
+    const kept = session && eveningOf(workspace, session)?.view.session;
+    const title = kept ? own(meetingTitle(kept)) : t("web/waiting-meeting");
+    return session ? [[address.session(workspace, session), title]] : [];
   });
   return new Map(links);
 }

@@ -5,6 +5,7 @@ import type { Group } from "./fields";
 import type { MeViewJson } from "../../gen/tavolo/api/v1/account_pb";
 import type { NotebookViewJson } from "../../gen/tavolo/api/v1/notes_pb";
 import type { SessionViewJson } from "../../gen/tavolo/api/v1/record_pb";
+import { notesInLanguage } from "../../notetexts";
 
 export interface KeptMeeting {
   // It has no sequence of its own, which is how screens know that it is a copy.
@@ -67,7 +68,8 @@ export const alone = (work: () => Promise<void>): Promise<void> => navigator.loc
 export async function readCopy(): Promise<Copy | undefined> {
   const response = canCopy() ? await caches.match(documentKey, { cacheName }) : undefined;
   const isValid = Date.now() < Date.parse(response?.headers.get("Expires") ?? "");
-  copy.value = isValid ? await response?.json() : undefined;
+  // A page of the server has no words of the client, and stores default titles and notes in their stable form.
+  copy.value = isValid && response ? JSON.parse(notesInLanguage(await response.text())) : undefined;
   return copy.value;
 }
 

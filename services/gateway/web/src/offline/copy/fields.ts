@@ -57,7 +57,7 @@ const named = only<ParticipantViewJson>([
 const person: Filter<ParticipantViewJson> = (p) => ({ ...named(p), ...(!p.name && p.ref && { ref: p.ref }) });
 
 const meeting = only<SessionSummaryJson>(
-  ["id", "title", "kind", "phase", "startsAt", "openedAt", "minutes", "place", "writtenLater"],
+  ["id", "title", "untitled", "kind", "phase", "startsAt", "openedAt", "minutes", "place", "writtenLater"],
   {
     approval: only(["state", "approvedAt", "approvedIn"]),
   },
