@@ -66,7 +66,7 @@ func concerns(e *eventv1.Event, participant string) bool {
 
 // subjectFields are the names of the fields that say whom a message is about. A message without one is about the same
 // person as the message around it.
-var subjectFields = []protoreflect.Name{"participant", "by", "respondent", "proposed_by", "to"}
+var subjectFields = []protoreflect.Name{"participant", "by", "respondent", "proposed_by", "to", "answer"}
 
 // commonFields are the names of the fields that a person gets also from a message that is not about them. They say what
 // happened in the group, and nothing about a person or a side.

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/privacy/audience"
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/decider"
@@ -46,7 +47,7 @@ func (fl *Files) OwnData(asHTML bool) reply.Handler {
 			return err
 		}
 
-		data, err := fl.collectOwnData(r.Context(), reqCtx)
+		data, err := fl.collectOwnData(r.Context(), reqCtx, asHTML)
 		if err != nil {
 			return err
 		}
@@ -71,7 +72,9 @@ func (fl *Files) OwnData(asHTML bool) reply.Handler {
 	}
 }
 
-func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestContext) (*owndata.Data, error) {
+func (fl *Files) collectOwnData(
+	ctx context.Context, reqCtx *access.RequestContext, withRoles bool,
+) (*owndata.Data, error) {
 	account, err := rpc.GetMe.Call(ctx, fl.API, &apiv1.GetMeRequest{})
 	if err != nil {
 		return nil, err
@@ -117,6 +120,9 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		}
 
 		groupData, err := fl.collectSeats(ctx, membership, &remainingBytes)
+		if err == nil && withRoles && !membership.SecretsWithheld {
+			groupData.Roles, err = fl.collectRoles(ctx, membership, groupData.Events.Entries)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -155,6 +161,32 @@ func (fl *Files) collectSeats(ctx context.Context, membership *apiv1.Membership,
 		}
 	}
 	return data, err
+}
+
+// collectRoles returns a person's roles in each year since her first entry.
+func (fl *Files) collectRoles(
+	ctx context.Context, membership *apiv1.Membership, entries []*apiv1.OfOneEntry,
+) (tables []*apiv1.MarkTable, err error) {
+	thisYear := fl.Now().In(italy.Zone).Year()
+	firstYear := thisYear
+	for _, entry := range entries {
+		if entry.At != nil {
+			firstYear = min(firstYear, entry.At.AsTime().In(italy.Zone).Year())
+		}
+	}
+
+	ctx = audience.ForMembers(ctx, audience.Group{Workspace: membership.Workspace, Initiative: membership.Initiative})
+	for year := firstYear; year <= thisYear; year++ {
+		own, err := rpc.GetOwnYear.Unredacted(audience.In(ctx, audience.OwnData), fl.API, &apiv1.GetOwnYearRequest{
+			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
+			Year: uint32(year),
+		})
+		if err != nil {
+			return nil, err
+		}
+		tables = append(tables, own.Table)
+	}
+	return tables, nil
 }
 
 // collectGroupData embeds the documents that the person uploaded as long as they fit into *remainingBytes, and

@@ -35,5 +35,5 @@ func (g *GroupData) WithholdSecrets() {
 		entry.Facts = "{}" // several events repeat the person's side
 		entries = append(entries, entry)
 	}
-	g.Events.Entries, g.Files = entries, files
+	g.Events.Entries, g.Files, g.Roles = entries, files, nil
 }

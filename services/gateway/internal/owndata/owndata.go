@@ -12,11 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/reflect/protoreflect"
-
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -61,6 +57,8 @@ type GroupData struct {
 	Events                *apiv1.OfOneResponse
 	// Files contains the documents that the person uploaded, keyed by the index of their entry in Events.Entries.
 	Files map[int]File
+	// Roles has a table for each year. Only the readable copy has it, because roles are derived and not stored.
+	Roles []*apiv1.MarkTable
 }
 
 // Append adds the entries of another seat of the same person. The texts that name her are the same for both.
@@ -124,6 +122,9 @@ func (d Data) HTML(w io.Writer, lang string) error {
 		}
 		sections = append(sections, section)
 
+		if roles := describeRoles(loc, group); len(roles.Lines) > 0 {
+			sections = append(sections, roles)
+		}
 		if len(group.Events.Mentions) > 0 {
 			sections = append(sections, describeMentions(loc, group.Events))
 		}
@@ -171,23 +172,13 @@ func describeMentions(loc doc.Locale, record *apiv1.OfOneResponse) exportSection
 }
 
 func describeEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) exportEntry {
-	summaryParts := []string{loc.Moment(entry.At) + ": " + loc.Say("event/"+entry.Event)}
-	summaryParts = append(summaryParts, enumLabels(loc, entry)...)
+	summaryParts := describeFacts(loc, entry)
 	if entry.Kind != "initiative" && entry.Title != "" {
 		summaryParts = append(summaryParts, loc.Say("page/own-data-in", "title", entry.Title))
 	}
 
-	listItem := exportEntry{Summary: strings.Join(summaryParts, ", ")}
-	for _, text := range entry.Texts {
-		switch {
-		case text.Text == "":
-			text.Text = loc.Say("page/own-data-gone")
-		case text.Field == "degree":
-			text.Text = loc.ScaleDegree(text.Text)
-		case text.Field == "none":
-			text.Text = loc.Say("page/ask-none")
-		}
-		listItem.Texts = append(listItem.Texts, text.Text)
+	listItem := exportEntry{
+		Summary: loc.Moment(entry.At) + ": " + strings.Join(summaryParts, ", "), Texts: describeTexts(loc, entry.Texts),
 	}
 
 	if file.Type != "" {
@@ -204,33 +195,4 @@ func describeEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) exportEnt
 	}
 
 	return listItem
-}
-
-func enumLabels(loc doc.Locale, entry *apiv1.OfOneEntry) (labels []string) {
-	// entry.Event names the event's type, which is a field of the envelope's oneof.
-	envelope := (&eventv1.Event{}).ProtoReflect()
-	eventTypes := envelope.Descriptor().Oneofs().ByName("fact").Fields()
-	eventField := eventTypes.ByName(protoreflect.Name(entry.Event))
-	if eventField == nil {
-		return nil
-	}
-
-	payload := envelope.Mutable(eventField).Message()
-	if protojson.Unmarshal([]byte(entry.Facts), payload.Interface()) != nil {
-		return nil
-	}
-
-	fields := payload.Descriptor().Fields()
-	for i := range fields.Len() {
-		field := fields.Get(i)
-		isSingleEnum := field.Enum() != nil && !field.IsList()
-		if !isSingleEnum || !payload.Has(field) {
-			continue
-		}
-		if label := loc.EnumLabel(field.Enum(), payload.Get(field).Enum()); label != "" {
-			labels = append(labels, label)
-		}
-	}
-
-	return labels
 }

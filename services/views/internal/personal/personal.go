@@ -67,10 +67,11 @@ func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRe
 // personalEntry is an event that involves a person, with its texts still encrypted.
 type personalEntry struct {
 	*apiv1.OfOneEntry
-	seq     uint64
-	agg     *aggregate.Aggregate
-	texts   []decider.Words
-	answers []*eventv1.NamedAnswer // the person's answers, if the event submits a questionnaire
+	seq       uint64
+	agg       *aggregate.Aggregate
+	texts     []decider.Words
+	answers   []*eventv1.NamedAnswer // the person's answers, if the event submits a questionnaire
+	selection *eventv1.Selection
 }
 
 // getPersonalRecord returns, in log order, the events of an initiative that a participant caused or that mention them.
@@ -126,6 +127,7 @@ func getPersonalRecord(
 			}
 
 			entry.Texts = answerTexts(entry.agg.Questionnaire, entry.answers, decrypt)
+			entry.Texts = append(entry.Texts, selectionTexts(entry.agg.Decision, entry.selection, decrypt)...)
 			for _, text := range entry.texts {
 				shown := audience.FinishPassage(decrypt(text)) // in a passage, a hidden name is still a mask
 				entry.Texts = append(entry.Texts, &apiv1.OfOneText{Field: text.Field, Text: shown})
@@ -160,7 +162,7 @@ func (s stream) personalEntries(
 			}
 			entries = append(entries, personalEntry{
 				OfOneEntry: entry, seq: s.seqs[i], agg: agg,
-				texts: texts, answers: event.GetAnswersSubmitted().GetAnswers(),
+				texts: texts, answers: event.GetAnswersSubmitted().GetAnswers(), selection: selectionIn(redactedEvent),
 			})
 		}
 
