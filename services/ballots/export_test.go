@@ -60,15 +60,24 @@ func (s *Service) StoreVoteWithCode(
 	return errors.Join(s.keys.saveCodes(ctx, []issuedCode{code}), box.put(ctx, ballot))
 }
 
-// OpenAsEarlierVersion opens a questionnaire with a box as versions up to 1.8.0 made it.
+// NewEarlierBox makes the box of a questionnaire as versions up to 1.8.0 did.
+func (s *Service) NewEarlierBox(ctx context.Context, workspace, questionnaire string) (*eventv1.Box, error) {
+	key, err := s.keys.create(ctx, workspace, questionnaire, s.clock())
+	if err != nil {
+		return nil, err
+	}
+	return key.idAndPublicKey(), nil
+}
+
+// OpenAsEarlierVersion opens a questionnaire with such a box.
 func (s *Service) OpenAsEarlierVersion(ctx context.Context, cmd *commandv1.Command) error {
 	open := cmd.GetOpenQuestionnaire()
-	key, err := s.keys.create(ctx, open.Workspace, open.Questionnaire, s.clock())
+	box, err := s.NewEarlierBox(ctx, open.Workspace, open.Questionnaire)
 	if err != nil {
 		return err
 	}
 
-	cmd.Box = &commandv1.BoxWork{Box: key.idAndPublicKey()}
+	cmd.Box = &commandv1.BoxWork{Box: box}
 	_, err = s.sendToLedger(ctx, open.Workspace, asSystemCommand(cmd))
 	return err
 }

@@ -192,6 +192,7 @@ func (s *Service) finishQuestionnaire(
 	if err := s.destroyBox(ctx, box.key.boxID); err != nil {
 		s.logger.Error("ballots: failed to destroy the key of a closed questionnaire; will retry", "error", err)
 	}
+	s.wake()
 
 	return receipt, nil
 }

@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"tavolo/internal/storage/erased"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
+	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -121,6 +124,25 @@ func TestEarlierTotals_StayOutOfBackups(t *testing.T) {
 	s.loseKeys(t)
 	state := s.awaitEnd(t)
 	wantEqual(t, "cancelled for its lost key", state.KeyLost && !state.MayHaveResult, true)
+}
+
+// Versions up to 1.8.0 let a questionnaire with whole answers go on in a new box after a restore.
+func TestEarlierRestore_KeepsItsAnswersUntilTheClose(t *testing.T) {
+	t.Parallel()
+	s := startAnswered(t, wholeAnswers)
+
+	opened, commit := s.replay(t, aggregate.Questionnaire, questionnaireID)
+	replaced := &eventv1.AnswerBoxReplaced{Box: must(s.services[0].NewEarlierBox(t.Context(), "dsm", questionnaireID))(t)}
+	commit.Id, commit.Version = newID(), commit.Version+1
+	commit.Events = []*eventv1.Event{eventv1.NewEvent(commit.RecordedAt, replaced)}
+	log := must(eventlog.New(must(s.bus.Connect(bus.Ledger))(t)))(t)
+	must(log.Append(t.Context(), "dsm", commit, opened.Seq))(t)
+	s.close()
+	flipBit(t, s.answerFiles()[0])
+	noError(t, s.start(serverOptions{}))
+
+	s.answerAll(t, "2", "p3", "u6", "p3")
+	wantEqual(t, "people who answered", s.closeAndRead(t).GetAnswered(), 8)
 }
 
 func TestAnswerFiles_FollowErasuresAndMerges(t *testing.T) {
