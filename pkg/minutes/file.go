@@ -37,9 +37,9 @@ const (
 
 // Limits of the reader. Files beyond them are refused.
 const (
-	MaxBytes    = 16 << 20
+	MaxBytes    = 2 << 20       // a meeting with 100 outcomes has 133 kB
 	MaxDepth    = 24            // nesting depth of objects and lists; the format needs 9
-	MaxValues   = 500_000       // objects, lists and scalars in a file; 100 times the largest known session
+	MaxValues   = 100_000       // objects, lists and scalars in a file; 20 times the largest known session
 	MaxNumber   = 1_000_000_000 // maximum of any whole number (weights, seconds, votes), so that sums fit int64
 	MaxIDLength = 64
 	MaxProblems = 20

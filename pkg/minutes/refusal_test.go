@@ -128,7 +128,7 @@ var unreadableFiles = map[string]struct {
 	"JSON deep and closed": {
 		`{"a": ` + strings.Repeat("[", 20000) + strings.Repeat("]", 20000) + "}", "too-deep", 1, 30,
 	},
-	"YAML deeper than ever": {"a: " + strings.Repeat("[", 200000), "too-deep", 1, 1},
+	"YAML deeper than ever": {"a: " + strings.Repeat("[", 100000), "too-deep", 1, 1},
 	"too many values": {
 		"a: [" + strings.Repeat("1,", minutes.MaxValues) + "]", "too-many-values", 1, 5 + 2*(minutes.MaxValues-2),
 	},
@@ -401,9 +401,9 @@ func TestLimitProblemsStateTheActualSize(t *testing.T) {
 		"YAML too deep":         {"a: " + deep(98), "100", "24"},
 		"JSON deeper than ever": {`{"a": ` + deep(20000) + "}", "20002", "24"},
 		"YAML deeper than ever": {"a: " + deep(20000), "20001", "24"},
-		"too many JSON values":  {`{"a":[` + strings.Repeat("1,", minutes.MaxValues) + `"],[,{"]}`, "500003", "500000"},
-		"too many values":       {"a: [" + strings.Repeat("1,", minutes.MaxValues) + "1]", "500003", "500000"},
-		"too large":             {strings.Repeat("#", minutes.MaxBytes+1), "17 MiB", "16 MiB"},
+		"too many JSON values":  {`{"a":[` + strings.Repeat("1,", minutes.MaxValues) + `"],[,{"]}`, "100003", "100000"},
+		"too many values":       {"a: [" + strings.Repeat("1,", minutes.MaxValues) + "1]", "100003", "100000"},
+		"too large":             {strings.Repeat("#", minutes.MaxBytes+1), "3 MiB", "2 MiB"},
 	} {
 		if p := parseProblems(t, name, []byte(c.text))[0]; p.Args["size"] != c.size || p.Args["limit"] != c.limit {
 			t.Errorf("%s: %s says %v, want %s of %s", name, p.Code, p.Args, c.size, c.limit)

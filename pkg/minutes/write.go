@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 )
 
@@ -31,6 +33,22 @@ func Write(w io.Writer, f *File, format string) error {
 
 	_, err := w.Write(text.Bytes())
 	return err
+}
+
+// Export returns a file as JSON. It refuses one that Parse would refuse for its size, with session/too-large-for-file.
+func Export(f *File) ([]byte, error) {
+	var text bytes.Buffer
+	if err := Write(&text, f, "json"); err != nil {
+		return nil, err
+	}
+
+	const kib = 1 << 10
+	if values, _ := measureJSON(text.Bytes()); text.Len() > MaxBytes || values > MaxValues {
+		return nil, decider.Refuse("session/too-large-for-file",
+			"size", strconv.Itoa((text.Len()+kib-1)/kib), "most", strconv.Itoa(MaxBytes/kib),
+			"found", strconv.Itoa(values), "limit", strconv.Itoa(MaxValues))
+	}
+	return text.Bytes(), nil
 }
 
 const indentUnit = "  "

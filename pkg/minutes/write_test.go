@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/internal/testkit/everycheck"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/minutes"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -353,6 +354,41 @@ func TestFormatCoversEveryRecordedRule(t *testing.T) {
 			if word := strings.ToLower(strings.TrimPrefix(string(value), strings.ToUpper(key)+"_")); !slices.Contains(words[key], word) {
 				t.Errorf("%s is %s in the record and has no word in a file", value, key)
 			}
+		}
+	}
+}
+
+func TestExport_GivesOnlyWhatParseTakes(t *testing.T) {
+	t.Parallel()
+
+	file := parse(t, "m.yaml", []byte(`
+format: tavolo-minutes/1
+department: {id: dsm}
+initiative: {id: casa, title: Casa}
+session: {id: s, title: Assemblea, opened_at: 2020-03-05T16:00:00+01:00}
+participants: [{id: u1, constituency: user}]
+items: [{id: punto, title: Punto, contributions: [{by: u1, kind: statement, text: a}]}]`))
+	withContributions := func(count, length int) ([]byte, error) {
+		contribution := file.Items[0].Contributions[0]
+		contribution.Text = strings.Repeat("a", length)
+		file.Items[0].Contributions = slices.Repeat([]minutes.Contribution{contribution}, count)
+		return minutes.Export(file)
+	}
+
+	for name, test := range map[string]struct {
+		count, length int
+		wantCode      string
+	}{
+		"just below the bytes":  {104, 20_000, ""},
+		"just above the bytes":  {105, 20_000, "session/too-large-for-file"},
+		"just below the values": {24_900, 1, ""},
+		"just above the values": {25_000, 1, "session/too-large-for-file"},
+	} {
+		exported, err := withContributions(test.count, test.length)
+		if got := decider.CodeOf(err); got != test.wantCode {
+			t.Errorf("%s: refusal %q, want %q", name, got, test.wantCode)
+		} else if err == nil {
+			parse(t, name, exported)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package site
 
 import (
-	"bytes"
 	"fmt"
 
 	"tavolo/pkg/minutes"
@@ -29,18 +28,9 @@ func LoadMinutesFile(r *Request, session string) (*minutes.File, error) {
 	return file, nil
 }
 
-// EncodeMinutesFile returns a file as the API takes it.
-func EncodeMinutesFile(file *minutes.File) ([]byte, error) {
-	var encoded bytes.Buffer
-	if err := minutes.Write(&encoded, file, "json"); err != nil {
-		return nil, fmt.Errorf("write the corrected minutes: %w", err)
-	}
-	return encoded.Bytes(), nil
-}
-
 // CorrectWithFile imports a changed file from LoadMinutesFile.
 func CorrectWithFile(r *Request, file *minutes.File, reason string) (*commandv1.Receipt, error) {
-	encoded, err := EncodeMinutesFile(file)
+	encoded, err := minutes.Export(file)
 	if err != nil {
 		return nil, err
 	}

@@ -46,7 +46,7 @@ func ReadFiles(names []string, remarksOut io.Writer) ([]File, error) {
 	var files []File
 	var problems []string
 	for _, name := range names {
-		data, err := localfile.Read(name)
+		data, err := localfile.ReadAtMost(name, minutes.MaxBytes)
 		if err != nil {
 			return nil, err
 		}

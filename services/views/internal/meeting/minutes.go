@@ -1,7 +1,6 @@
 package meeting
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -52,9 +51,8 @@ func exportMinutes(
 		return nil, err
 	}
 
-	var encoded bytes.Buffer
-	err = minutes.Write(&encoded, file, "json")
-	return &apiv1.ExportMinutesResponse{File: encoded.Bytes(), Sequence: ws.Sequence()}, err
+	encoded, err := minutes.Export(file)
+	return &apiv1.ExportMinutesResponse{File: encoded, Sequence: ws.Sequence()}, err
 }
 
 // getRecorded returns, as JSON, what the event log already contains about the session of an imported file, so that the
