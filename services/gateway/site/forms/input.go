@@ -22,6 +22,8 @@ const (
 	// form's number, followed by "name:checksum" for each text field. The checksum of the initial text reveals later
 	// edits.
 	markerFieldName = "_form"
+	// maxTextFields is more than any form has. Without it, each two bytes of a marker could take a hundred.
+	maxTextFields = 10_000
 )
 
 // Input contains the fields that a browser submitted, split up by the form that they belong to.
@@ -36,7 +38,7 @@ type Input struct {
 // sentForm contains the submitted values of one of a page's forms with text fields.
 type sentForm struct {
 	number         string
-	fieldChecksums []string // the text fields, each as "name:checksum of its initial text"
+	fieldChecksums string // the text fields, separated by spaces, each as "name:checksum of its initial text"
 	values         url.Values
 }
 
@@ -50,7 +52,7 @@ func NewInput(address *url.URL) *Input {
 func (in *Input) Add(name, value string) bool {
 	if name == markerFieldName {
 		formNumber, checksums, _ := strings.Cut(value, " ")
-		nextForm := sentForm{number: formNumber, fieldChecksums: strings.Fields(checksums), values: url.Values{}}
+		nextForm := sentForm{number: formNumber, fieldChecksums: checksums, values: url.Values{}}
 		in.forms = append(in.forms, nextForm)
 		return false
 	}
@@ -100,7 +102,11 @@ type sentTextField struct {
 
 func (f sentForm) textFields() (fields []sentTextField) {
 	countByName := map[string]int{} // several fields may share a name; the nth field gets the nth value
-	for _, nameAndChecksum := range f.fieldChecksums {
+	for nameAndChecksum := range strings.FieldsSeq(f.fieldChecksums) {
+		if len(fields) == maxTextFields {
+			break
+		}
+
 		name, initialChecksum, _ := strings.Cut(nameAndChecksum, ":")
 		var text string
 		if n := countByName[name]; n < len(f.values[name]) {

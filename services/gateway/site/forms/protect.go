@@ -32,6 +32,9 @@ const (
 	// defaultMergedFormID is the HTML id given to the <form> into which mergeForms merges a page's forms, if it has no
 	// id.
 	defaultMergedFormID = "typed"
+	// maxUnsavedFields is the most texts that are shown for copying in a field each, because every submitted form is
+	// compared with every field of the page. More texts share one field.
+	maxUnsavedFields = 100
 )
 
 // RewriteOptions describes the request for which RewriteForms rewrites a page.
@@ -325,6 +328,10 @@ func (m *markup) orphanedTexts(sentForms []sentForm, sentIndexByForm map[*markup
 // unsavedTextsPanel returns the HTML of a panel that shows unsaved texts in read-only fields, from which the user can
 // copy them. The panel is a form, so that the texts also survive a language switch.
 func unsavedTextsPanel(opts RewriteOptions, texts []string) string {
+	if len(texts) > maxUnsavedFields {
+		texts = []string{strings.Join(texts, "\n\n")}
+	}
+
 	var panel strings.Builder
 	panel.WriteString(`<form method="post" class="slip"><p id="unsent-texts">`)
 	panel.WriteString(html.EscapeString(opts.say("page/unsent-texts")) + `</p>`)
