@@ -72,6 +72,7 @@ func TestBodySizeIsLimited(t *testing.T) {
 	}
 	for procedure, limit := range map[string]int{
 		apipath.MinutesServiceImportMinutes: minutes.MaxBytes, apipath.MinutesServiceReadDocument: draft.MaxBytes,
+		apipath.MinutesServicePreviewMinutes: minutes.MaxBytes,
 	} {
 		server.Post(procedure, compressed.String(), "Content-Encoding", "gzip").
 			WantRefusal(http.StatusRequestEntityTooLarge, "gateway/file-too-large").WantBody(fmt.Sprint("most=", limit>>20))

@@ -361,7 +361,7 @@ func (g *Gateway) newHandler() (http.Handler, error) {
 
 	mux.Handle("GET /v1/live", g.guard.Authenticated(g.replies.Serve(g.hub.Serve)))
 	// The ballot box is never authenticated, because a secret ballot must not be linked to its voter.
-	mux.Handle("POST /v1/ballot-box", g.edge.Limited(g.replies.Serve(g.api.BallotBox)))
+	mux.Handle("POST "+BallotBoxPath, g.edge.Limited(g.replies.Serve(g.api.BallotBox)))
 
 	mux.HandleFunc("GET /livez", g.serveLiveness)
 	mux.Handle("GET /readyz", g.edge.Limited(g.replies.Serve(g.serveReadiness)))

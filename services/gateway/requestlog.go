@@ -29,7 +29,7 @@ const (
 // secretPaths are the routes outside the API's methods that exist for secret ballots and anonymous answers. Any other
 // request becomes secret when it reaches a method for which rpc.Method.IsSecret holds.
 var secretPaths = []string{
-	"/v1/ballot-box", "/w/{workspace}/d/{decision}/ballot", "/w/{workspace}/d/{decision}/ballot/recorded",
+	BallotBoxPath, "/w/{workspace}/d/{decision}/ballot", "/w/{workspace}/d/{decision}/ballot/recorded",
 	"/answer", "/rispondi", "/ask/{workspace}/{questionnaire}", "/ask/{workspace}/{questionnaire}/{link}",
 	"/w/{workspace}/s/{session}/influence",
 }

@@ -29,6 +29,12 @@ import (
 	"tavolo/services/gateway/site/visit"
 )
 
+// These routes take a body, and are in none of the tables below.
+const (
+	DocumentsPath = "/v1/workspaces/{workspace}/sessions/{session}/documents"
+	BallotBoxPath = "/v1/ballot-box"
+)
+
 // PageRoutes returns the routes of all pages. storesDocuments reports whether the server has a store for documents.
 func PageRoutes(storesDocuments bool) []site.Route {
 	routes := slices.Concat(
@@ -73,8 +79,7 @@ func FileRoutes(fl *files.Files) (routes []site.Route) {
 func (g *Gateway) registerFileRoutes(mux *router) {
 	routes := FileRoutes(g.files)
 	if g.options.Documents != nil {
-		const path = "/v1/workspaces/{workspace}/sessions/{session}/documents"
-		routes = append(routes, site.Route{Path: path, Kind: site.FileRoute, Post: g.addDocument})
+		routes = append(routes, site.Route{Path: DocumentsPath, Kind: site.FileRoute, Post: g.addDocument})
 	}
 	g.site.Register(mux.Handle, routes)
 }

@@ -96,7 +96,7 @@ func TestUploads_LeaveTheServerSmall(t *testing.T) {
 		_, answer := MustSend(t, operator, http.MethodPost, base+Procedure(request), protojson.Format(request), "Accept-Language", "en")
 		return string(answer)
 	}
-	emptyItems := []byte(`{"format": "tavolo-minutes/1", "items": [` + strings.Repeat("{},", 150_000) + "{}]}")
+	emptyItems := []byte(`{"format": "tavolo-minutes/1", "items": [` + strings.Repeat("{},", 99_000) + "{}]}")
 
 	for _, test := range []struct {
 		name string
@@ -106,7 +106,7 @@ func TestUploads_LeaveTheServerSmall(t *testing.T) {
 		{"a list with formatted rows", func() string { return upload("new", wideList(t, "/>")) }, "Associazione 600"},
 		{"a list that is too wide", func() string { return upload("new", wideList(t, "><v>1</v></c>")) }, "table in this file is too large"},
 		{"a pasted list of empty lines", func() string {
-			return upload("new", "", "who", "listed", "organisations", strings.Repeat("\n", 3_000_000))
+			return upload("new", "", "who", "listed", "organisations", strings.Repeat("\n", 2_000_000))
 		}, "The limit is 1000."},
 		{"a large survey", func() string {
 			return upload("import", limeSurveyArchive(t, 100, strings.Repeat(response, 3000)), "do", "files")

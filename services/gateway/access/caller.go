@@ -91,7 +91,8 @@ func covers(m *apiv1.Membership, target InitiativeRef) bool {
 	return m.Workspace == target.Workspace && (m.Initiative == "" || m.Initiative == target.Initiative)
 }
 
-func (c Caller) highestGrant() (highest apiv1.Grant) {
+// HighestGrant returns the highest grant that the caller has anywhere.
+func (c Caller) HighestGrant() (highest apiv1.Grant) {
 	for _, m := range c.Memberships {
 		highest = max(highest, m.Grant)
 	}

@@ -85,6 +85,11 @@ func (m *Method) ReadOnly() bool {
 	return options.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
 }
 
+// IsOpenTo reports whether the caller needs no grant for the method.
+func (m *Method) IsOpenTo(caller Caller) bool {
+	return m.allowsAnonymous || m.AllowsSubscriber && caller.Subscription != ""
+}
+
 // NotPermitted returns the error gateway/not-permitted for a caller who lacks the right to call the procedure.
 func NotPermitted(procedure string) error {
 	return decider.Refuse("gateway/not-permitted", "method", path.Base(procedure))

@@ -68,7 +68,7 @@ func (r *Request) Reader() Reader {
 // Permit returns an error unless the caller has at least the method's grant in every workspace or initiative that the
 // request targets. A request without a target concerns the whole server, unless its method is declared as needing none.
 func (r *Request) Permit() error {
-	if r.Method.allowsAnonymous || r.Method.AllowsSubscriber && r.Caller.Subscription != "" {
+	if r.Method.IsOpenTo(r.Caller) {
 		return nil
 	}
 	if !r.Caller.Authenticated() {
@@ -93,7 +93,7 @@ func (r *Request) Permit() error {
 
 func (r *Request) heldGrant() apiv1.Grant {
 	if len(r.Targets) == 0 && r.Method.NeedsNoTarget {
-		return r.Caller.highestGrant()
+		return r.Caller.HighestGrant()
 	}
 
 	lowest := r.Caller.GrantIn(r.Target())

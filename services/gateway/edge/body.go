@@ -2,6 +2,8 @@ package edge
 
 import (
 	"bytes"
+	"cmp"
+	"compress/flate"
 	"compress/gzip"
 	"errors"
 	"fmt"
@@ -12,91 +14,181 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
+
 	"tavolo/pkg/decider"
 )
 
-// BodyLimit limits the body of an API request.
+// Limits of a body. Sizes apply before and after decompression.
+const (
+	// SmallBodyBytes limits an API request of a caller who is not signed in. A body of this size arrives outside the
+	// budget, as headers do.
+	SmallBodyBytes = 16 << 10
+	// BodyBytes limits an API request without lists or files.
+	BodyBytes = 64 << 10
+	// ListBodyBytes limits an API request that lists people. An assembly of 2,000 needs up to 400 KiB.
+	ListBodyBytes = 1 << 20
+	// MaxBodyValues limits the fields and list entries of a request or a form.
+	MaxBodyValues = 100_000
+)
+
+// These estimate the memory that a request takes in all services together.
+const (
+	defaultGrowth = 8 // for each byte of the body
+	bytesPerValue = 1 << 10
+	// freeWorkBytes is what a request may take outside the budget, so that ballots never wait for it. Limits.InFlight
+	// bounds the sum.
+	freeWorkBytes = 512 << 10
+)
+
+const protoType = "application/proto"
+
+// BodyLimit limits the body of a request, and says what handling it costs.
 type BodyLimit struct {
-	// Bytes also applies after decompression.
-	Bytes   int
+	Bytes   int64
 	Timeout time.Duration
-	// FileMiB is the limit of the file that the request carries, or 0. A refusal names this instead of Bytes.
-	FileMiB int
+	// Message is the type of a body in JSON or binary protobuf. It is nil for a form.
+	Message protoreflect.MessageDescriptor
+	// Growth is the memory that each byte can take, if the handler parses it further. 0 means defaultGrowth.
+	Growth int64
+	// FileBytes is the limit of the file that the request carries, or 0. A refusal names this instead of Bytes.
+	FileBytes int64
+	// AnyValues lifts MaxBodyValues.
+	AnyValues bool
 }
 
-// RequireValidBody returns a handler that checks the method and the content type of an API request, reads its body
-// within its limit, and then calls next. If allowGet is set, GET requests are passed on unchanged.
-func (e *Edge) RequireValidBody(allowGet bool, limit BodyLimit, next http.Handler) http.Handler {
-	return e.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
-		switch {
-		case r.Method == http.MethodGet && allowGet:
-			next.ServeHTTP(w, r)
-			return nil
-		case r.Method != http.MethodPost:
-			w.Header().Set("Allow", http.MethodPost)
-			return decider.Refuse("gateway/method-not-allowed")
-		case !acceptedType(r.Header.Get("Content-Type")):
-			return decider.Refuse("gateway/content-type")
-		}
-
-		data, err := e.Read(w, r, int64(limit.Bytes), limit.Timeout)
-		if err == nil && r.Header.Get("Content-Encoding") == "gzip" && unpacksBeyond(data, int64(limit.Bytes)) {
-			err = tooLarge(int64(limit.Bytes)+1, int64(limit.Bytes))
-		}
-		if limit.FileMiB > 0 && decider.CodeOf(err) == "gateway/too-large" {
-			// Base64 takes four bytes for three.
-			sizeMiB := max(limit.FileMiB+1, int(r.ContentLength/4*3>>20))
-			err = decider.Refuse("gateway/file-too-large", "most", strconv.Itoa(limit.FileMiB), "size", strconv.Itoa(sizeMiB))
-		}
-		if err != nil {
-			w.Header().Set("Connection", "close") // do not wait for the rest of the body
-			return err
-		}
-
-		r.Body = io.NopCloser(bytes.NewReader(data))
-		next.ServeHTTP(w, r)
+// CheckAPIRequest checks the HTTP method and the content type of a request to the API.
+func CheckAPIRequest(w http.ResponseWriter, r *http.Request, allowGet bool) error {
+	switch {
+	case r.Method == http.MethodGet && allowGet:
 		return nil
-	})
+	case r.Method != http.MethodPost:
+		w.Header().Set("Allow", http.MethodPost)
+		return decider.Refuse("gateway/method-not-allowed")
+	case !acceptedType(r.Header.Get("Content-Type")):
+		return decider.Refuse("gateway/content-type")
+	}
+	return nil
 }
 
-// Read reads the whole body of a request. It refuses a body of more than limit bytes with gateway/too-large, and a body
-// that is not complete within timeout with gateway/too-slow.
-func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, timeout time.Duration) ([]byte, error) {
-	if r.ContentLength > limit {
-		return nil, tooLarge(r.ContentLength, limit)
+// Read returns the whole body of a request, decompressed, and reserves the memory for handling it until the response is
+// written. Every body is read here.
+//
+// Refusals: gateway/too-large, gateway/file-too-large, gateway/too-many-values, gateway/too-slow and gateway/unreadable;
+// gateway/too-fast and gateway/busy if the budget has no room within Limits.WaitTimeout.
+func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit BodyLimit) ([]byte, error) {
+	if r.ContentLength > limit.Bytes {
+		return nil, limit.tooLarge(r.ContentLength)
 	}
-	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(timeout)); err != nil {
+	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(limit.Timeout)); err != nil {
 		return nil, fmt.Errorf("set read deadline: %w", err)
 	}
 
-	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
-	var tooLargeErr *http.MaxBytesError
-	switch {
-	case errors.As(err, &tooLargeErr):
-		return nil, tooLarge(limit+1, limit) // the size of a chunked body is unknown, but it exceeds the limit
-	case err != nil: // too slow, cut off or malformed
-		return nil, decider.Refuse("gateway/too-slow")
-	}
+	held := holdingsFrom(r.Context())
+	defer e.lendSlot(held)()
 
-	return data, nil // net/http removes the deadline at the end of the body
-}
-
-// unpacksBeyond anticipates Connect, whose own refusal has no code and the status 429, which asks for a retry.
-func unpacksBeyond(compressed []byte, limit int64) bool {
-	reader, err := gzip.NewReader(bytes.NewReader(compressed))
+	source, maxSize, err := decompressed(r, limit.Bytes)
 	if err != nil {
-		return false
+		return nil, unreadable(err)
 	}
-	size, _ := io.CopyN(io.Discard, reader, limit+1)
-	return size > limit
+
+	var body bytes.Buffer
+	_, err = body.ReadFrom(io.LimitReader(source, SmallBodyBytes+1))
+	if size := int64(body.Len()); err == nil && size > SmallBodyBytes && size <= limit.Bytes {
+		release, refusal := e.reserve(w, r, e.arrivals, maxSize)
+		if refusal != nil {
+			return nil, refusal
+		}
+		defer release()
+
+		body.Grow(int(maxSize-size) + bytes.MinRead)
+		_, err = body.ReadFrom(source)
+	}
+
+	switch size := int64(body.Len()); {
+	case size > limit.Bytes:
+		return nil, limit.tooLarge(size)
+	case err != nil:
+		return nil, unreadable(err)
+	}
+	held.hasUnreadBody = false // net/http removes the deadline at the end of the body
+
+	values := countValues(body.Bytes(), r.Header.Get("Content-Type"), limit.Message)
+	if values > MaxBodyValues && !limit.AnyValues {
+		return nil, decider.Refuse("gateway/too-many-values", "found", strconv.Itoa(values), "most", strconv.Itoa(MaxBodyValues))
+	}
+
+	cost := int64(body.Cap()) + int64(body.Len())*cmp.Or(limit.Growth, defaultGrowth) + int64(values)*bytesPerValue
+	if err := e.hold(w, r, cost); err != nil {
+		return nil, err
+	}
+	return body.Bytes(), nil
 }
 
-// tooLarge returns the refusal for a body that exceeds a limit. Both sizes are in bytes.
-func tooLarge(size, limit int64) error {
+// HoldMost reserves the memory for a request whose content the edge cannot measure.
+func (e *Edge) HoldMost(w http.ResponseWriter, r *http.Request) error {
+	defer e.lendSlot(holdingsFrom(r.Context()))()
+	return e.hold(w, r, workShare)
+}
+
+func (e *Edge) hold(w http.ResponseWriter, r *http.Request, cost int64) error {
+	if cost <= freeWorkBytes {
+		return nil
+	}
+
+	release, err := e.reserve(w, r, e.work, cost)
+	if err == nil {
+		held := holdingsFrom(r.Context())
+		held.releases = append(held.releases, release)
+	}
+	return err
+}
+
+func (e *Edge) reserve(w http.ResponseWriter, r *http.Request, part *budgetPart, bytes int64) (func(), error) {
+	release, err := part.reserve(r.Context(), bytes)
+	if err != nil {
+		w.Header().Set("Retry-After", "1")
+	}
+	return release, err
+}
+
+// decompressed returns the body up to one byte beyond the limit, and the most bytes that it can give.
+func decompressed(r *http.Request, limit int64) (source io.Reader, maxSize int64, err error) {
+	source, maxSize = io.LimitReader(r.Body, limit+1), limit+1
+	switch {
+	case r.Header.Get("Content-Encoding") == "gzip" && r.ContentLength != 0:
+		r.Header.Del("Content-Encoding") // or Connect would decompress it again
+		source, err = gzip.NewReader(source)
+		source = io.LimitReader(source, limit+1)
+	case r.ContentLength >= 0:
+		maxSize = r.ContentLength
+	}
+	return source, maxSize, err
+}
+
+func unreadable(err error) error {
+	_, isCorrupt := errors.AsType[flate.CorruptInputError](err)
+	if isCorrupt || errors.Is(err, gzip.ErrHeader) || errors.Is(err, gzip.ErrChecksum) {
+		return decider.Refuse("gateway/unreadable", "encoding", "gzip")
+	}
+	return decider.Refuse("gateway/too-slow") // or cut off
+}
+
+// TooLarge returns the refusal for input of at least size bytes.
+func TooLarge(size, limit int64) error {
 	const kib = 1 << 10
-	limitKiB := limit / kib
 	return decider.Refuse("gateway/too-large",
-		"bytes", fmt.Sprint(limit), "most", fmt.Sprint(limitKiB), "size", fmt.Sprint((size+kib-1)/kib))
+		"bytes", fmt.Sprint(limit), "most", fmt.Sprint(limit/kib), "size", fmt.Sprint((size+kib-1)/kib))
+}
+
+func (l BodyLimit) tooLarge(size int64) error {
+	if l.FileBytes == 0 {
+		return TooLarge(size, l.Bytes)
+	}
+
+	mostMiB := l.FileBytes >> 20
+	sizeMiB := max(mostMiB+1, size/4*3>>20) // base64 takes four bytes for three
+	return decider.Refuse("gateway/file-too-large", "most", fmt.Sprint(mostMiB), "size", fmt.Sprint(sizeMiB))
 }
 
 // acceptedType reports whether the API accepts a content type. Connect also supports gRPC, which Tavolo does not serve.
@@ -110,5 +202,5 @@ func acceptedType(contentType string) bool {
 	}
 	charset := strings.ToLower(params["charset"])
 	isUTF8JSON := mediaType == "application/json" && (charset == "" || charset == "utf-8")
-	return isUTF8JSON || mediaType == "application/proto"
+	return isUTF8JSON || mediaType == protoType
 }

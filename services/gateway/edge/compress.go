@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -69,7 +68,6 @@ func (w *responseWriter) Compress(body []byte) []byte {
 
 	compressed := gzipCached(header.Get("ETag"), body)
 	header.Set("Content-Encoding", "gzip")
-	header.Set("Content-Length", strconv.Itoa(len(compressed)))
 
 	return compressed
 }

@@ -18,6 +18,7 @@ const (
 type responseWriter struct {
 	http.ResponseWriter
 	request        *http.Request
+	held           holdings
 	headersSent    bool
 	hasOwnDeadline bool
 }
@@ -27,6 +28,9 @@ func (w *responseWriter) WriteHeader(status int) {
 	if !w.headersSent {
 		w.headersSent = true
 		w.allowTimeFor(0)
+		if w.held.hasUnreadBody { // or net/http would wait for the body before it responds
+			w.Header().Set("Connection", "close")
+		}
 	}
 	w.ResponseWriter.WriteHeader(status)
 }
@@ -58,7 +62,7 @@ func (w *responseWriter) SetWriteDeadline(deadline time.Time) error {
 
 // Hijack takes over the connection for a WebSocket.
 func (w *responseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	w.headersSent = true
+	w.headersSent, w.held.hasUnreadBody = true, false
 	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 

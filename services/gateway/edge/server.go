@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log"
@@ -21,17 +22,12 @@ import (
 
 // Limits are the limits of requests. Only tests change the defaults.
 type Limits struct {
-	// Body and ImportBody limit the size of a request in bytes, also after decompression. ImportBody is for
-	// ImportMinutes and ReadDocument, which carry a file of up to 16 MiB as base64 in JSON.
-	Body, ImportBody int
-	// MaxListBodyBytes is the size limit in bytes for requests that list people. An assembly of 2,000 people needs up
-	// to 400 KiB.
-	MaxListBodyBytes int
 	// HeaderTimeout limits the time to send the headers (slowloris);
 	// BodyTimeout and ImportTimeout limit the time for a body.
 	HeaderTimeout, BodyTimeout, ImportTimeout time.Duration
 	// InFlight limits the requests in progress. Further requests wait for up to WaitTimeout, because a whole meeting
-	// may vote in the same second. Waiting limits the number of waiting requests.
+	// may vote in the same second. Waiting limits the number of waiting requests. A large body waits as long for the
+	// budget.
 	InFlight, Waiting int
 	WaitTimeout       time.Duration
 	// DevicePerSecond is the sustained number of requests per second that one signed-in device may send.
@@ -56,7 +52,6 @@ type Limits struct {
 
 // DefaultLimits are the limits outside tests.
 var DefaultLimits = Limits{
-	Body: 64 << 10, MaxListBodyBytes: 1 << 20, ImportBody: 22 << 20,
 	HeaderTimeout: 5 * time.Second, BodyTimeout: 10 * time.Second, ImportTimeout: time.Minute,
 	InFlight: 256, Waiting: 2000, WaitTimeout: 2 * time.Second,
 	DevicePerSecond: 50, DeviceBurst: 600, DeviceQueryBurst: 140, DeviceConcurrency: 6,
@@ -100,6 +95,7 @@ const strictTransport = "max-age=31536000"
 type Edge struct {
 	Config
 	queue          requestQueue
+	arrivals, work *budgetPart
 	devices        *lru.Cache[string, *deviceLimit] // recently active devices, by token
 	addressBuckets *Buckets
 	crossOrigin    *http.CrossOriginProtection
@@ -127,6 +123,8 @@ func New(config Config) *Edge {
 		queue: requestQueue{
 			slots: make(chan struct{}, limits.InFlight), maxWaiting: int64(limits.Waiting), timeout: limits.WaitTimeout,
 		},
+		arrivals:       newBudgetPart(arrivalBytes, arrivalShare, limits),
+		work:           newBudgetPart(workBytes, workShare, limits),
 		devices:        devices,
 		addressBuckets: NewBuckets(limits.PerSecond, limits.Burst, limits.Addresses),
 		crossOrigin:    crossOrigin,
@@ -155,7 +153,7 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 			growStack() // an optimization: growing the stack now is cheaper than while decoding the body
 		}
 
-		w := &responseWriter{ResponseWriter: rw, request: r}
+		w := &responseWriter{ResponseWriter: rw, request: r, held: holdings{hasUnreadBody: r.ContentLength != 0}}
 		maps.Copy(w.Header(), securityHeaders)
 		w.Header().Set("Date", e.Now().UTC().Format(http.TimeFormat)) // the web client sets its clock by it
 
@@ -170,24 +168,33 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 
 		correlationID := uuid.Must(uuid.NewV7()).String()
 		w.Header().Set(reply.HeaderCorrelation, correlationID)
-		ctx := bus.WithCorrelation(r.Context(), correlationID)
+		ctx := context.WithValue(bus.WithCorrelation(r.Context(), correlationID), holdingsKey{}, &w.held)
 		r = r.WithContext(access.NewContext(ctx, reqCtx))
-		defer e.recoverPanic(w, r)
 
-		if r.ContentLength != 0 { // limits the time for reading or discarding the body
+		if w.held.hasUnreadBody { // limits the time for reading or discarding the body
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(e.Limits.BodyTimeout))
 		}
 
-		if err := e.admit(w, r); err != nil {
-			e.Replies.Refuse(w, r, err)
-			return
-		}
-
-		next.ServeHTTP(w, r)
-		if !w.headersSent { // the handler wrote nothing; WriteHeader also sets the write deadline
-			w.WriteHeader(http.StatusOK)
+		e.serve(w, r, next)
+		if w.held.hasUnreadBody {
+			discardBody(w, r)
 		}
 	})
+}
+
+func (e *Edge) serve(w *responseWriter, r *http.Request, next http.Handler) {
+	defer w.held.release()
+	defer e.recoverPanic(w, r)
+
+	if err := e.admit(w, r); err != nil {
+		e.Replies.Refuse(w, r, err)
+		return
+	}
+
+	next.ServeHTTP(w, r)
+	if !w.headersSent { // the handler wrote nothing; WriteHeader also sets the write deadline
+		w.WriteHeader(http.StatusOK)
+	}
 }
 
 // growStack grows the goroutine's stack in advance to the size that decoding a request needs. The runtime shrinks the
@@ -271,6 +278,8 @@ func (e *Edge) limitConcurrency(
 			return
 		}
 		defer release()
+
+		holdingsFrom(r.Context()).hasSlot = true
 		next.ServeHTTP(w, r)
 	})
 }

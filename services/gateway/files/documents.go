@@ -29,6 +29,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/forms"
@@ -217,9 +218,8 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 	}
 
 	const maxFileBytes = session.DocumentBytesMost
-	data, err := fl.Edge.Read(w, r, maxFileBytes+maxFormFieldBytes, uploadTimeout)
+	data, err := fl.Edge.Read(w, r, edge.BodyLimit{Bytes: maxFileBytes + maxFormFieldBytes, Timeout: uploadTimeout})
 	if err != nil {
-		w.Header().Set("Connection", "close") // do not wait for the rest of the body
 		if decider.CodeOf(err) == "gateway/too-large" {
 			err = tooLargeDocument(max(r.ContentLength, maxFileBytes+1)) // ContentLength may be unknown (-1)
 		}
@@ -228,7 +228,7 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 
 	form.Input = forms.NewInput(r.URL)
 	parts := multipart.NewReader(bytes.NewReader(data), params["boundary"])
-	for {
+	for textBytes := int64(0); ; {
 		part, err := parts.NextPart()
 		if err == io.EOF {
 			break
@@ -243,6 +243,9 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 		}
 
 		if part.FormName() != "file" {
+			if textBytes += int64(len(value)); textBytes > maxFormFieldBytes {
+				return form, edge.TooLarge(textBytes, maxFormFieldBytes)
+			}
 			isUploadFormField := form.Input.Add(part.FormName(), string(value))
 			if !isUploadFormField {
 				continue

@@ -13,6 +13,7 @@ import (
 	"tavolo/pkg/releases"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
 )
 
@@ -44,11 +45,13 @@ func (fl *Files) serveRelease(w http.ResponseWriter, r *http.Request) error {
 		return decider.Refuse("gateway/not-permitted", "method", "Release")
 	}
 
-	body, err := fl.Edge.Read(w, r, bus.MaxPayload, releaseReadTimeout)
+	request := &peoplev1.ReleaseRequest{}
+	body, err := fl.Edge.Read(w, r, edge.BodyLimit{
+		Bytes: bus.MaxPayload, Timeout: releaseReadTimeout, Message: request.ProtoReflect().Descriptor(), AnyValues: true,
+	})
 	if err != nil {
 		return err
 	}
-	request := &peoplev1.ReleaseRequest{}
 	if protojson.Unmarshal(body, request) != nil {
 		return decider.Refuse("gateway/unreadable")
 	}

@@ -66,6 +66,7 @@ var connectStatuses = map[string]connectStatus{
 	"gateway/views-behind":           {connect.CodeUnavailable, 0},
 	"gateway/too-fast":               {connect.CodeResourceExhausted, 0},
 	"gateway/file-too-large":         {connect.CodeResourceExhausted, http.StatusRequestEntityTooLarge},
+	"gateway/too-many-values":        {connect.CodeResourceExhausted, http.StatusRequestEntityTooLarge},
 	"gateway/too-large":              {connect.CodeResourceExhausted, http.StatusRequestEntityTooLarge},
 	"gateway/too-slow":               {connect.CodeDeadlineExceeded, http.StatusRequestTimeout},
 	"gateway/too-many-subscriptions": {connect.CodeResourceExhausted, 0},

@@ -27,8 +27,8 @@ var expectedCodes = map[string]string{
 		evidence/part-unreadable command/text-in-clear feeds/key-damaged feeds/key-file-open feeds/key-missing`,
 	"aborted": `eventlog/conflict`,
 	"resource_exhausted": `gateway/file-too-large gateway/too-large gateway/too-fast gateway/too-many-sockets
-		gateway/too-many-subscriptions account/too-many-tries feeds/too-fast feeds/too-many-streams
-		feeds/follow-too-fast feeds/followers-full`,
+		gateway/too-many-values gateway/too-many-subscriptions account/too-many-tries feeds/too-fast
+		feeds/too-many-streams feeds/follow-too-fast feeds/followers-full`,
 	"unauthenticated": `account/signed-out account/token-unknown account/other-person feeds/token-missing
 		feeds/token-unknown`,
 	"permission_denied": `gateway/wrong-host gateway/cross-origin gateway/not-permitted gateway/for-oneself

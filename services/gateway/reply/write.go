@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -61,6 +62,7 @@ func WriteBytes(w http.ResponseWriter, status int, contentType string, data []by
 		data = compressor.Compress(data)
 	}
 
+	w.Header().Set("Content-Length", strconv.Itoa(len(data))) // an early refusal is then complete once it is flushed
 	w.WriteHeader(status)
 	_, _ = w.Write(data)
 }

@@ -9,6 +9,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/apiinput"
+	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
 )
 
@@ -20,9 +21,8 @@ func (api *API) BallotBox(w http.ResponseWriter, r *http.Request) error {
 		return decider.Refuse("ballots/names-voter")
 	}
 
-	body, err := api.Edge.Read(w, r, int64(api.Limits.Body), api.Limits.BodyTimeout)
+	body, err := api.Edge.Read(w, r, edge.BodyLimit{Bytes: edge.SmallBodyBytes, Timeout: api.Limits.BodyTimeout})
 	if err != nil {
-		w.Header().Set("Connection", "close") // do not wait for the rest of the body
 		return err
 	}
 

@@ -7,10 +7,8 @@ import (
 	"strings"
 
 	"connectrpc.com/connect"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
 )
 
@@ -21,21 +19,14 @@ const headerCommandID = "Tavolo-Command-Id"
 // IsProcedure reports whether a path belongs to an RPC.
 func IsProcedure(path string) bool { return strings.HasPrefix(path, "/"+access.APIPackage+".") }
 
-// Handler returns the Connect handler for an API method, with the body size limit and timeout that suit the method.
+// Handler returns the Connect handler for an API method. It refuses the caller before it reads the body.
 func (api *API) Handler(method *Method) http.Handler {
 	idempotency := connect.IdempotencyUnknown
 	if method.ReadOnly() {
 		idempotency = connect.IdempotencyNoSideEffects
 	}
 
-	maxBodyBytes, timeout := api.Limits.Body, api.Limits.BodyTimeout
-	switch {
-	case method.fileMiB > 0:
-		maxBodyBytes, timeout = api.Limits.ImportBody, api.Limits.ImportTimeout
-	case hasLists(method.Descriptor.Input()):
-		maxBodyBytes = api.Limits.MaxListBodyBytes
-	}
-
+	limit := method.BodyLimit(api.Limits)
 	handler := connect.NewUnaryHandler(method.Procedure,
 		func(ctx context.Context, r *connect.Request[envelope]) (*connect.Response[envelope], error) {
 			return api.serveConnect(ctx, method, r)
@@ -46,14 +37,21 @@ func (api *API) Handler(method *Method) http.Handler {
 			message.(*envelope).Message = method.requestType.New().Interface()
 			return nil
 		}),
-		connect.WithReadMaxBytes(maxBodyBytes), // also limits the size after decompression
+		connect.WithReadMaxBytes(int(limit.Bytes)), // for a compressed message in the address
 		connect.WithCompressMinBytes(reply.MinBytesToCompress),
 		connect.WithCodec(jsonCodec{"json"}), connect.WithCodec(jsonCodec{"json; charset=utf-8"}),
 		connect.WithCodec(binaryCodec{}),
 	)
 
-	limit := edge.BodyLimit{Bytes: maxBodyBytes, Timeout: timeout, FileMiB: method.fileMiB}
-	return api.Edge.RequireValidBody(method.ReadOnly(), limit, handler)
+	return api.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
+		if err := api.admit(w, r, method, limit); err != nil {
+			id, _ := commandID(method, r.Header) // a faulty id is not echoed
+			setCommandID(w.Header(), id)
+			return err
+		}
+		handler.ServeHTTP(w, r)
+		return nil
+	})
 }
 
 // serveConnect authorizes and executes one decoded Connect request, and sets the response headers and cookie. The id of
@@ -91,17 +89,4 @@ func (api *API) serveConnect(
 	}
 
 	return response, nil
-}
-
-// hasLists reports whether a request type has a file or a repeated message field, such as a list of ballots. Such
-// requests grow with the size of the meeting and get a higher body limit.
-func hasLists(request protoreflect.MessageDescriptor) bool {
-	fields := request.Fields()
-	for i := range fields.Len() {
-		if field := fields.Get(i); field.IsList() && field.Message() != nil || field.Name() == "file" {
-			return true
-		}
-	}
-
-	return false
 }

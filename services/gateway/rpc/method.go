@@ -30,8 +30,8 @@ type methodPipeline struct {
 	requestType, responseType protoreflect.MessageType
 	// isQuery is true for a read-only method that is answered from the read models (the views service).
 	isQuery bool
-	// fileMiB is the limit of the file that a request carries, or 0.
-	fileMiB int
+	// upload is zero unless a request carries a file.
+	upload upload
 	// acceptsOffline marks a command that may carry the time at which it was written (offline.go).
 	acceptsOffline bool
 	// byEvaluator marks a command whose prepare hook checks that an evaluator sends it.
@@ -285,11 +285,10 @@ func allowSubscriber(c *methodConfig) { c.AllowsSubscriber = true }
 
 func signedIn(c *methodConfig) { c.NeedsAccount = true }
 
-// withFile raises the body size limit. It also keeps the request out of the access log, because the commands that
-// result from the file are recorded anyway.
-func withFile(mebibytes int) func(*methodConfig) {
-	return func(c *methodConfig) { c.fileMiB, c.accessLogTiming = mebibytes, skipAccessLog }
-}
+func withFile(file upload) option { return func(c *methodConfig) { c.upload = file } }
+
+// withoutAccessLog is for a method that reads nothing, or whose commands are recorded anyway.
+func withoutAccessLog(c *methodConfig) { c.accessLogTiming = skipAccessLog }
 
 // logEvaluator with an empty kind turns the access log's entry off.
 func logEvaluator(kind string) option { return func(c *methodConfig) { c.EvaluatorLogKind = kind } }

@@ -392,8 +392,9 @@ var (
 
 // Minutes of past meetings.
 var (
-	ImportMinutes  = apiHandler((*API).importMinutes, noRedaction, withFile(16), allowMinutesToken, withoutTarget)
-	_              = apiHandler((*API).readDocument, noRedaction, withFile(8))
-	PreviewMinutes = apiQuery(query.PreviewMinutes, noRedaction, logAdministrator(access.ReadOfGroup)).
+	ImportMinutes = apiHandler((*API).importMinutes, noRedaction,
+		withFile(minutesUpload), withoutAccessLog, allowMinutesToken, withoutTarget)
+	_              = apiHandler((*API).readDocument, noRedaction, withFile(documentUpload), withoutAccessLog)
+	PreviewMinutes = apiQuery(query.PreviewMinutes, noRedaction, withFile(minutesUpload), logAdministrator(access.ReadOfGroup)).
 			preparedBy((*API).checkPreviewed)
 )

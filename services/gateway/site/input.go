@@ -13,6 +13,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/site/forms"
 )
 
@@ -22,6 +23,10 @@ import (
 const (
 	// maxPageInputBytes is the maximum combined size of the fields of all forms on a page.
 	maxPageInputBytes = 1 << 20
+	// maxUploadTextBytes limits the fields of an upload other than its file.
+	maxUploadTextBytes = 2 << 20
+	// formGrowth is the memory for each byte of a form, which a refusal escapes and shows again.
+	formGrowth = 32
 
 	urlEncodedType, multipartType = "application/x-www-form-urlencoded", "multipart/form-data"
 )
@@ -44,11 +49,7 @@ func KeepInputAcrossLanguages(next http.Handler) http.Handler {
 // ReadBody reads the request body, and fails if it is longer than limit bytes or takes longer than timeout.
 func (r *Request) ReadBody(limit int64, timeout time.Duration) ([]byte, error) {
 	r.bodyRead = true
-	body, err := r.Edge.Read(r.Writer, r.Request, limit, timeout)
-	if err != nil {
-		r.Writer.Header().Set("Connection", "close") // do not wait for the rest of the body
-	}
-	return body, err
+	return r.Edge.Read(r.Writer, r.Request, edge.BodyLimit{Bytes: limit, Timeout: timeout, Growth: formGrowth})
 }
 
 // ReadForm parses a URL-encoded form of at most limit bytes. It fails if the signed-in account has changed since the
@@ -96,7 +97,7 @@ func (r *Request) ReadUpload(limit int64, timeout time.Duration) (form url.Value
 
 	input := forms.NewInput(r.URL)
 	parts := multipart.NewReader(bytes.NewReader(body), params["boundary"])
-	for {
+	for textBytes := int64(0); ; {
 		part, err := parts.NextPart()
 		if err == io.EOF {
 			r.input = input
@@ -112,6 +113,9 @@ func (r *Request) ReadUpload(limit int64, timeout time.Duration) (form url.Value
 		}
 
 		if part.FileName() == "" && part.FormName() != "file" {
+			if textBytes += int64(len(content)); textBytes > maxUploadTextBytes {
+				return nil, nil, edge.TooLarge(textBytes, maxUploadTextBytes)
+			}
 			input.Add(part.FormName(), string(content))
 		} else if len(content) > 0 {
 			file = content

@@ -21,7 +21,7 @@ import (
 const (
 	readTimeout       = 20 * time.Second // enough for a hundred pages on a busy machine
 	maxChildMemory    = 1 << 30          // in bytes
-	maxChildProcesses = 2
+	maxChildProcesses = 1                // two could fill the 2 GB of a department's machine
 )
 
 // Subcommand is the command-line argument with which this package starts the program as a child process. The program

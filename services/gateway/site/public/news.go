@@ -73,7 +73,7 @@ func readLinkAction(r *site.Request) (linkAction, error) {
 		return linkAction{}, nil
 	}
 
-	body, err := r.Edge.Read(r.Writer, r.Request, site.SmallForm, r.Limits.BodyTimeout)
+	body, err := r.ReadBody(site.SmallForm, r.Limits.BodyTimeout)
 	if err != nil {
 		return linkAction{}, err
 	}

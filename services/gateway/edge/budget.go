@@ -1,0 +1,76 @@
+package edge
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+	"golang.org/x/sync/semaphore"
+
+	"tavolo/pkg/decider"
+	"tavolo/services/gateway/access"
+)
+
+// BudgetBytes is the memory that all large bodies in progress share. The garbage collector can double it.
+const BudgetBytes = arrivalBytes + workBytes
+
+// The budget has a part for bodies that still arrive and one for those that are handled, so that a slow sender holds
+// only the size of its body, and delays no request that has arrived. A sender's share is less than the part.
+const (
+	arrivalBytes, arrivalShare = 4 * arrivalShare, 12 << 20 // a share fits the largest body
+	workBytes, workShare       = 96 << 20, 64 << 20
+)
+
+// budgetPart is an amount of memory, of which one sender can hold only a share.
+type budgetPart struct {
+	total      *semaphore.Weighted
+	shareBytes int64
+	shares     *lru.Cache[string, *semaphore.Weighted] // of recent senders
+	patience   time.Duration
+}
+
+// newBudgetPart panics if limits.Addresses is not positive.
+func newBudgetPart(totalBytes, shareBytes int64, limits Limits) *budgetPart {
+	shares, err := lru.New[string, *semaphore.Weighted](limits.Addresses)
+	if err != nil {
+		panic("gateway: create the budget for bodies: " + err.Error())
+	}
+	return &budgetPart{
+		total: semaphore.NewWeighted(totalBytes), shareBytes: shareBytes, shares: shares, patience: limits.WaitTimeout,
+	}
+}
+
+// reserve takes bytes for the caller in ctx, but at most a whole share. A sender waits for its own share first, so that
+// its backlog never stands in front of other senders.
+func (p *budgetPart) reserve(ctx context.Context, bytes int64) (release func(), err error) {
+	share := semaphore.NewWeighted(p.shareBytes)
+	if existing, found, _ := p.shares.PeekOrAdd(sender(access.CallerFrom(ctx)), share); found {
+		share = existing
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, p.patience)
+	defer cancel()
+
+	bytes = min(bytes, p.shareBytes)
+	if share.Acquire(ctx, bytes) != nil {
+		return nil, decider.Refuse("gateway/too-fast")
+	}
+	if p.total.Acquire(ctx, bytes) != nil {
+		share.Release(bytes)
+		return nil, decider.Refuse("gateway/busy")
+	}
+
+	return func() {
+		p.total.Release(bytes)
+		share.Release(bytes)
+	}, nil
+}
+
+// All callers who are not signed in count as one sender, because they can choose their addresses.
+func sender(caller access.Caller) string {
+	if caller.Operator {
+		return "operator"
+	}
+	return cmp.Or(caller.Account, caller.APITokenID)
+}
