@@ -2,6 +2,7 @@ package meetings
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -68,6 +69,34 @@ func TestVisitConfirmsOnlyWhatWasRecordedBefore(t *testing.T) {
 	if len(withdrawn.Visits) > 0 {
 		t.Errorf("visits after the withdrawal = %v, want none", withdrawn.Visits)
 	}
+}
+
+func TestVisitConfirmsNothingRecordedAfterItsSheet(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	eva, now := e.operator.Evaluator("Eva"), testclock.Now()
+	minutes := strings.NewReplacer("{id: soli}", "{id: "+Orari+"}", "2026-03-05", italy.Day(now.AddDate(0, -1, 0)),
+		"charter: {", "charter: {matter: group, ").Replace(usersAloneMinutes)
+	e.send(e.operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: []byte(minutes)})
+
+	backdated := newVisit(onGroup)
+	backdated.Day = italy.DayAfter(now, -21)
+	e.send(eva, backdated)
+	if got := firstPage(eva, nil).Rows[2].Parts[0].GetConfirmed(); got != 0 {
+		t.Errorf("a visit three weeks before the import confirms %d decisions, want 0", got)
+	}
+
+	e.agreeAbout(onGroup, 0, 1)
+	withOldSheet := filledVisitForm(NewID())
+	withOldSheet.Set("service", "not-asked")
+	eva.ExpectPage(visitPage, withOldSheet, http.StatusOK, "The visit is recorded.")
+	expectGroupRow(t, "after a visit with last night's sheet", firstPage(eva, nil), "not_confirmed: decisive 3 (0)")
+
+	withNewSheet := newVisit(onGroup)
+	withNewSheet.SheetMadeAt = timestamppb.New(testclock.Now())
+	e.send(e.operator.Evaluator("Ugo"), withNewSheet)
+	expectGroupRow(t, "after a visit with a new sheet", firstPage(eva, nil), "decisive: decisive 3 (3)")
 }
 
 func TestVisitClearsNeitherDenialNorAnotherNo(t *testing.T) {

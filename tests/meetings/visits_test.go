@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/locale/italy"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -131,6 +132,7 @@ func filledVisitForm(formID string) url.Values {
 	return url.Values{
 		"command": {formID}, "day": {italy.Day(testclock.Now())}, "asked": {"4"}, "organisation": {"Ateneo <b>"},
 		"plans": {"not-asked"}, "service": {"no"}, "group": {"yes"}, "missing": {"plans", "service"},
+		"sheet": {italy.Day(testclock.Now()) + "T00:00"},
 	}
 }
 
@@ -146,7 +148,9 @@ func TestVisitFormKeepsAnswersAndRecordsOnce(t *testing.T) {
 	eva := e.operator.Evaluator("Eva")
 
 	page := eva.ExpectPage(visitPage, nil, http.StatusOK, "ci porta al lago", "!Ada", "! checked",
-		"The group decided. Service users decided too.", "The group asked.", "No decision is recorded.")
+		"The group decided. Service users decided too.", "The group asked.", "No decision is recorded.",
+		"Sheet of ", "The group and its activities. Was it so?", "!The services. Was it so?",
+		`type="hidden" name="service" value="not-asked"`)
 	if plans, group := strings.Index(page, "Aprire il sabato"), strings.Index(page, "ci porta al lago"); plans < 0 || plans > group {
 		t.Errorf("the request on plans is at %d and the group's decision at %d, want plans first", plans, group)
 	}
@@ -155,13 +159,13 @@ func TestVisitFormKeepsAnswersAndRecordsOnce(t *testing.T) {
 	for field, c := range map[string]struct{ value, problem string }{
 		"asked": {"2", "3 to 200 service users"}, "day": {"2999-01-01", "not in the past twelve months"},
 		"plans": {"", "An answer is missing"}, "organisation": {strings.Repeat("x", 121), "at most 120 characters"},
-		"missing": {"", "Say what is missing"},
+		"missing": {"", "Say what is missing"}, "sheet": {"", "day and time of the sheet are missing"},
 	} {
 		form := filledVisitForm(formID)
 		form.Set(field, c.value)
 		body, _, status := eva.Page(visitPage, form)
 		ExpectTexts(t, "a form with a bad "+field, body, c.problem, `value="`+form.Get("asked")+`"`, `value="`+form.Get("day")+`"`)
-		if chosen := strings.Count(body, " checked"); status < http.StatusBadRequest || chosen < 3 {
+		if chosen := strings.Count(body, " checked"); status < http.StatusBadRequest || chosen < 2 {
 			t.Errorf("a form with a bad %s: status %d and %d answers kept, want a refusal that keeps them", field, status, chosen)
 		}
 	}
@@ -176,4 +180,23 @@ func TestVisitFormKeepsAnswersAndRecordsOnce(t *testing.T) {
 
 	eva.ExpectPage(visitPage, url.Values{"command": {NewID()}, "withdraw": {"1"}}, http.StatusOK,
 		"The visit is withdrawn.", "!Your visits")
+}
+
+func TestSheetSaysWhatOthersReversed(t *testing.T) {
+	t.Parallel()
+
+	const reversed = "later decided otherwise"
+	e := openNotedMeeting(t)
+	eva := e.operator.Evaluator("Eva")
+	e.agreeAbout(onGroup, 0, 1)
+	e.send(e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	eva.ExpectPage(visitPage, nil, http.StatusOK, "ci porta al lago", "!"+reversed)
+
+	e.send(e.devices["Marta"], &commandv1.RecordFollowUp{
+		Workspace: DSM, Decision: agreementID(1), Step: followup.StepReversed, Reason: ClearText("Per i costi."),
+		OtherBody: ClearText("La direzione"),
+	})
+	if got := strings.Count(eva.ExpectPage(visitPage, nil, http.StatusOK), reversed); got != 1 {
+		t.Errorf("the sheet calls %d decisions reversed, want 1", got)
+	}
 }

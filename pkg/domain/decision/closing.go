@@ -88,7 +88,8 @@ func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
 		return
 	}
 
-	s.Phase, s.ClosedAt, s.ClosedSeq, s.Stopped = Closed, f.Event.OccurredAt.AsTime(), f.Seq, false
+	s.Phase, s.Stopped = Closed, false
+	s.noteClosing(f)
 	s.Outcome, s.OutcomeReason, s.Tally = e.Outcome, e.Reason, s.withUnknownAbstentions(e.Tally)
 	s.StatedOutcome, s.Winners, s.Tied = e.Stated, e.Winners, e.Tied
 	if e.Box != nil {
@@ -171,4 +172,11 @@ func (s *State) count() Result {
 	}
 
 	return result
+}
+
+func (s *State) noteClosing(f decider.Fact) {
+	s.ClosedAt, s.ClosedSeq, s.ClosedRecordedAt = f.Event.OccurredAt.AsTime(), f.Seq, f.RecordedAt
+	if s.FirstClosedRecordedAt.IsZero() {
+		s.FirstClosedRecordedAt = f.RecordedAt
+	}
 }

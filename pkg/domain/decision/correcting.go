@@ -130,7 +130,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		RecordedBy: old.RecordedBy, Answers: old.Answers, AnswersCounted: old.AnswersCounted,
 		AnswersCountedAt: old.AnswersCountedAt, outdatedAnswers: old.outdatedAnswers, AnswersUntil: old.AnswersUntil,
 		WrittenLater: old.WrittenLater, LateChanges: old.LateChanges, InPlaceOf: old.InPlaceOf,
-		ShowOfHands: old.ShowOfHands, AddedSides: old.AddedSides,
+		ShowOfHands: old.ShowOfHands, AddedSides: old.AddedSides, FirstClosedRecordedAt: old.FirstClosedRecordedAt,
 		AnswersCountedSeq: old.AnswersCountedSeq, hasAnswersAsAgreement: old.hasAnswersAsAgreement,
 		Comparisons: old.Comparisons, firstSendings: old.firstSendings, AfterReopeningAt: old.AfterReopeningAt,
 		CorrectedTotals: old.totalsAfter(e), Passages: old.Passages, WrittenUpAt: old.WrittenUpAt,

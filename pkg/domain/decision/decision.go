@@ -200,6 +200,8 @@ type State struct {
 	ClosedAt      time.Time
 	// ClosedSeq is the log sequence of the commit that closed the vote.
 	ClosedSeq uint64
+	// ClosedRecordedAt is when that commit was stored. FirstClosedRecordedAt is the same before any correction.
+	ClosedRecordedAt, FirstClosedRecordedAt time.Time
 	// Acts lists the objections and the steps in the order of the log. HistoryOf says which of the steps stand.
 	Acts []Act
 	// CorrectedActs lists the steps that were corrected or taken back, oldest first. They count for nothing.

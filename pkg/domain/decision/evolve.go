@@ -176,6 +176,6 @@ func (s *State) foldRemoval(e *eventv1.DecisionStruck, at time.Time, f decider.F
 
 	*s = State{
 		Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: removalHistory, LateChanges: s.LateChanges,
-		Comparisons: s.Comparisons,
+		Comparisons: s.Comparisons, FirstClosedRecordedAt: s.FirstClosedRecordedAt,
 	}
 }

@@ -178,7 +178,7 @@ func stateMemberRequest(s *State, c *commandv1.RecordMemberRequest, room Room) (
 
 func (s *State) foldMemberRequest(e *eventv1.MemberAsked, f decider.Fact) {
 	s.Phase, s.AskedBy, s.WrittenLater = Asked, e.By, s.WrittenLater || e.WrittenLater
-	s.ClosedAt, s.ClosedSeq = f.Event.OccurredAt.AsTime(), f.Seq
+	s.noteClosing(f)
 	s.isImported, s.heldInTavolo = isImport(f.Actor), s.heldInTavolo || isLive(f.Actor)
 	if isLive(f.Actor) {
 		s.RecordedBy = cmp.Or(s.RecordedBy, f.Actor.Participant)

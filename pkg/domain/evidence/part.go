@@ -54,6 +54,8 @@ type decisionFacts struct {
 	denial           denialFacts
 	peers            peerFacts
 	groupRole        groupRole
+	// closedRecordedAt is when the commit closedSeq was stored. firstClosedRecordedAt is the same before any correction.
+	closedRecordedAt, firstClosedRecordedAt time.Time
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
@@ -331,6 +333,7 @@ func OfDecision(
 	facts := &decisionFacts{
 		id: d.ID, item: vote.Item, outcome: vote.Outcome, firstSeq: vote.FirstSeq,
 		openedAt: vote.OpenedAt, closedAt: vote.ClosedAt, openedSeq: vote.OpenedSeq, closedSeq: vote.ClosedSeq,
+		closedRecordedAt: vote.ClosedRecordedAt, firstClosedRecordedAt: vote.FirstClosedRecordedAt,
 		adopted:          vote.IsAdopted(),
 		fate:             fateOf(vote),
 		fateSince:        fateSince(vote),

@@ -17,6 +17,8 @@ type Visit struct {
 	Number     uint32
 	// Day is the first moment of the visit's day.
 	Day time.Time
+	// SheetMadeAt is the minute in which the list of decisions was made, or zero if the visit does not say.
+	SheetMadeAt time.Time
 	// Seq is the log sequence of the commit that recorded the visit.
 	Seq   uint64
 	Asked uint32
@@ -36,7 +38,7 @@ func visitsOf(group *aggregate.Aggregate) (visits []Visit) {
 	for _, v := range group.Initiative.Visits {
 		if !v.Withdrawn {
 			visits = append(visits, Visit{
-				Initiative: group.ID, Number: v.Number, Day: v.Day, Seq: v.Seq, Asked: v.Asked,
+				Initiative: group.ID, Number: v.Number, Day: v.Day, SheetMadeAt: v.SheetMadeAt, Seq: v.Seq, Asked: v.Asked,
 				Confirmed: v.Confirmed, Denied: v.Denied, DecidedWithoutThem: v.DecidedWithoutThem,
 				Missing: v.Missing.GetMatters(), AskedWhatIsMissing: v.Missing != nil,
 			})
@@ -51,9 +53,19 @@ func (v *Visit) Months() (from, to time.Time) {
 	return day.AddDate(-1, 0, 0), day.AddDate(0, 0, 1)
 }
 
+// sheetHas reports whether the visit's sheet could show a commit.
+func (v *Visit) sheetHas(seq uint64, recordedAt time.Time) bool {
+	_, end := v.Months()
+	if !v.SheetMadeAt.IsZero() {
+		end = v.SheetMadeAt.Add(time.Minute)
+	}
+	return seq < v.Seq && recordedAt.Before(end)
+}
+
 func (v *Visit) covers(d *decisionFacts) bool {
 	from, to := v.Months()
-	return d.firstSeq < v.Seq && inPeriod(d.closedAt, from, to) && initiativeOf(d.id) == v.Initiative
+	return v.sheetHas(d.firstSeq, d.firstClosedRecordedAt) && inPeriod(d.closedAt, from, to) &&
+		initiativeOf(d.id) == v.Initiative
 }
 
 // Contradicts reports whether service users said that the record is wrong or incomplete.
@@ -69,7 +81,7 @@ func (d *decisionFacts) wasTakenWithoutUsers() bool {
 func (d *decisionFacts) applyVisits(visits []Visit) {
 	for i := range visits {
 		if visit := &visits[i]; visit.covers(d) {
-			isUncorrected := d.closedSeq < visit.Seq
+			isUncorrected := visit.sheetHas(d.closedSeq, d.closedRecordedAt)
 			d.isConfirmedAtVisit = d.isConfirmedAtVisit || isUncorrected && slices.Contains(visit.Confirmed, d.matter)
 			d.isDeniedAtVisit = d.isDeniedAtVisit || slices.Contains(visit.Denied, d.matter)
 			visit.WithoutThemRecorded = visit.WithoutThemRecorded || d.wasTakenWithoutUsers()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -30,6 +31,34 @@ func TestPeriodHasTheVisitsThatConcernIt(t *testing.T) {
 	}
 	if d := cmp.Diff([]string{"2 [g:2026-03-05:d003]", "3 []"}, got); d != "" {
 		t.Errorf("visits and their denied decisions (-want +got):\n%s", d)
+	}
+}
+
+func TestVisitCoversOnlyWhatItsSheetListed(t *testing.T) {
+	t.Parallel()
+
+	day := italy.StartOfDay(in2026(time.June, 4))
+	sheet, nextDay := day.Add(-48*time.Hour), day.AddDate(0, 0, 1)
+	before := func(moment time.Time) time.Time { return moment.Add(-time.Second) }
+	for name, test := range map[string]struct {
+		sheet, recorded, corrected time.Time
+		confirmed, denied          bool
+	}{
+		"recorded in the sheet's minute":  {sheet, sheet.Add(59 * time.Second), sheet.Add(59 * time.Second), true, true},
+		"recorded after the sheet":        {sheet, sheet.Add(time.Minute), sheet.Add(time.Minute), false, false},
+		"corrected after the sheet":       {sheet, before(sheet), day, false, true},
+		"no sheet, recorded on the day":   {time.Time{}, before(nextDay), before(nextDay), true, true},
+		"no sheet, recorded the next day": {time.Time{}, nextDay, nextDay, false, false},
+	} {
+		recorded := func(d *decisionFacts) { d.firstClosedRecordedAt, d.closedRecordedAt = test.recorded, test.corrected }
+		facts := table().agree(1, in2026(time.March, 5), recorded).
+			visit(day, Visit{SheetMadeAt: test.sheet, Confirmed: []eventv1.Matter{plans}}).
+			visit(day, Visit{SheetMadeAt: test.sheet, Denied: []eventv1.Matter{plans}}).reading()
+
+		if d := facts.decisions[0]; d.isConfirmedAtVisit != test.confirmed || d.isDeniedAtVisit != test.denied {
+			t.Errorf("%s: confirmed %t and denied %t, want %t and %t",
+				name, d.isConfirmedAtVisit, d.isDeniedAtVisit, test.confirmed, test.denied)
+		}
 	}
 }
 

@@ -54,6 +54,7 @@ func (facts *Reading) WithoutSides() *Reading {
 		bare.visits = append(bare.visits, Visit{
 			Initiative: v.Initiative, Number: v.Number, Day: v.Day, Seq: v.Seq, Confirmed: v.Confirmed, Denied: v.Denied,
 			DecidedWithoutThem: v.DecidedWithoutThem, Missing: v.Missing, AskedWhatIsMissing: v.AskedWhatIsMissing,
+			SheetMadeAt: v.SheetMadeAt,
 		})
 	}
 	for i := range bare.decisions {
@@ -71,6 +72,7 @@ func (d *decisionFacts) withoutSides() decisionFacts {
 
 	return decisionFacts{
 		id: d.id, item: d.item, closedAt: d.closedAt, firstSeq: d.firstSeq, closedSeq: d.closedSeq,
+		closedRecordedAt: d.closedRecordedAt, firstClosedRecordedAt: d.firstClosedRecordedAt,
 		heldInTavolo: d.heldInTavolo, sessionKind: d.sessionKind, scopeChangedAt: d.scopeChangedAt,
 		matter: d.matter, matterClaim: d.matterClaim,
 		fate: d.fate, fateSince: d.fateSince, request: d.request, result: d.result, implementation: d.implementation,

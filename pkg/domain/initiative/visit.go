@@ -25,6 +25,8 @@ type Visit struct {
 	Number uint32
 	// Day is the first moment of the visit's day in Italy.
 	Day time.Time
+	// SheetMadeAt is the minute in which the list of decisions was made, or zero if the visit does not say.
+	SheetMadeAt time.Time
 	// Seq is the log sequence of the commit that recorded the visit.
 	Seq                uint64
 	Asked              uint32
@@ -48,6 +50,8 @@ func (s *State) recordVisit(c *commandv1.RecordVisit, actor *eventv1.Actor, now 
 		return nil, decider.Refuse("visit/not-evaluator")
 	case err != nil || day.After(now) || !day.AddDate(1, 0, 1).After(now):
 		return nil, decider.Refuse("visit/day", "example", italy.Day(now))
+	case c.SheetMadeAt != nil && !isSheetFor(day, c.SheetMadeAt.AsTime(), now):
+		return nil, decider.Refuse("visit/sheet")
 	case c.Asked < MinAsked || c.Asked > MaxAsked:
 		return nil, decider.Refuse("visit/asked", "least", strconv.Itoa(MinAsked), "most", strconv.Itoa(MaxAsked),
 			"found", strconv.FormatUint(uint64(c.Asked), 10))
@@ -61,12 +65,17 @@ func (s *State) recordVisit(c *commandv1.RecordVisit, actor *eventv1.Actor, now 
 	}
 
 	return &eventv1.VisitRecorded{
-		Number: uint32(len(s.Visits) + 1), Day: c.Day, Asked: c.Asked,
+		Number: uint32(len(s.Visits) + 1), Day: c.Day, SheetMadeAt: c.SheetMadeAt, Asked: c.Asked,
 		Confirmed: slices.Sorted(slices.Values(c.Confirmed)), Denied: slices.Sorted(slices.Values(c.Denied)),
 		DecidedWithoutThem: c.GetDecidedWithoutThem(), Missing: c.Missing,
 		By: c.By, Evaluator: c.Evaluator.GetSealed(), Organisation: c.Organisation.GetSealed(),
 		RightGivenBy: c.RightGivenBy.GetSealed(), RightGivenByOperator: c.RightGivenByOperator,
 	}, nil
+}
+
+// isSheetFor reports whether a sheet could list decisions for a visit on a day.
+func isSheetFor(day, madeAt, now time.Time) bool {
+	return madeAt.After(day.AddDate(-1, 0, 0)) && madeAt.Before(day.AddDate(0, 0, 1)) && !madeAt.After(now)
 }
 
 func (s *State) withdrawVisit(c *commandv1.WithdrawVisit, actor *eventv1.Actor) (proto.Message, error) {
@@ -100,8 +109,13 @@ func (s *State) Visit(number uint32) *Visit {
 
 func (s *State) evolveVisitRecorded(e *eventv1.VisitRecorded, f decider.Fact) {
 	day, _ := italy.ParseDay(e.Day) // recordVisit has checked it
+	var sheetMadeAt time.Time
+	if e.SheetMadeAt != nil {
+		sheetMadeAt = e.SheetMadeAt.AsTime().Truncate(time.Minute)
+	}
+
 	s.Visits = append(s.Visits, Visit{
-		Number: e.Number, Day: day, Seq: f.Seq, Asked: e.Asked,
+		Number: e.Number, Day: day, SheetMadeAt: sheetMadeAt, Seq: f.Seq, Asked: e.Asked,
 		Confirmed: e.Confirmed, Denied: e.Denied, DecidedWithoutThem: e.DecidedWithoutThem, Missing: e.Missing, By: e.By,
 		Evaluator: f.SealedText("evaluator", e.Evaluator), Organisation: f.SealedText("organisation", e.Organisation),
 		RightGivenBy: f.SealedText("right_given_by", e.RightGivenBy), RightGivenByOperator: e.RightGivenByOperator,

@@ -2,9 +2,12 @@ package initiative_test
 
 import (
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider/decidertest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -26,6 +29,28 @@ func recordVisit() *commandv1.RecordVisit {
 		Day: "2026-03-05", Asked: 3, Confirmed: []eventv1.Matter{plans}, Denied: []eventv1.Matter{service},
 		DecidedWithoutThem: new(false), By: "e1", Evaluator: words, Organisation: words,
 	}
+}
+
+func TestSheetIsMadeBeforeItsVisitEnds(t *testing.T) {
+	t.Parallel()
+
+	for madeAt, isPossible := range map[string]bool{
+		"2026-02-20T09:00:00+01:00": true, "2026-03-05T00:30:00+01:00": true,
+		"2026-03-06T00:00:00+01:00": false, "2025-03-04T12:00:00+01:00": false,
+	} {
+		moment, _ := time.Parse(time.RFC3339, madeAt)
+		command, event := recordVisit(), proto.CloneOf(visited)
+		command.SheetMadeAt, event.SheetMadeAt = timestamppb.New(moment), timestamppb.New(moment)
+		if outcome := scenario(t).Given(opened).When(asEvaluator(command)); isPossible {
+			outcome.Then(event)
+		} else {
+			outcome.Refused("visit/sheet")
+		}
+	}
+
+	future := recordVisit()
+	future.Day, future.SheetMadeAt = italy.Day(decidertest.Now), timestamppb.New(decidertest.Now.Add(time.Minute))
+	scenario(t).Given(opened).When(asEvaluator(future)).Refused("visit/sheet")
 }
 
 func TestEvaluatorRecordsOneVisitEachDay(t *testing.T) {

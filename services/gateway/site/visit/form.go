@@ -28,10 +28,12 @@ var answerTexts = map[string]string{yes: "page/visit-yes", no: "page/visit-no", 
 
 type form struct {
 	Command, Day, Asked, Organisation string
-	Today, Signed                     string
+	Today, Signed, Sheet              string
 	MinAsked, MaxAsked                int
 	Questions                         []question
-	Missing                           []forms.Option
+	// Unasked has the fields of the matters without decisions.
+	Unasked []string
+	Missing []forms.Option
 }
 
 type question struct {
@@ -48,17 +50,17 @@ func matterName(loc doc.Locale, matter eventv1.Matter) string {
 }
 
 func fieldNames() []string {
-	names := []string{"day", "asked", "missing", "organisation", "withdraw"}
+	names := []string{"day", "sheet", "asked", "missing", "organisation", "withdraw"}
 	for _, matter := range decision.Matters() {
 		names = append(names, fieldOf(matter))
 	}
 	return names
 }
 
-func newForm(loc doc.Locale, values url.Values, evaluator string, today time.Time) *form {
+func newForm(loc doc.Locale, values url.Values, evaluator string, today time.Time, matters []matterList) *form {
 	f := &form{
 		Command: values.Get("command"), Day: values.Get("day"), Asked: values.Get("asked"),
-		Organisation: values.Get("organisation"), Today: italy.Day(today),
+		Organisation: values.Get("organisation"), Today: italy.Day(today), Sheet: values.Get("sheet"),
 		Signed:   loc.Say("page/visit-signed", "name", typed.Isolate(evaluator)),
 		MinAsked: initiative.MinAsked, MaxAsked: initiative.MaxAsked,
 	}
@@ -67,13 +69,18 @@ func newForm(loc doc.Locale, values url.Values, evaluator string, today time.Tim
 		return forms.Option{Value: value, Text: text, Chosen: slices.Contains(values[name], value)}
 	}
 	f.Missing = []forms.Option{option("missing", nothing, loc.Say("page/visit-missing-nothing"))}
-	for _, matter := range decision.Matters() {
-		q := question{Name: fieldOf(matter), Text: matterName(loc, matter) + ". " + loc.Say("page/visit-was-so")}
+	for _, matter := range matters {
+		f.Missing = append(f.Missing, option("missing", matter.field, matter.Name))
+		if len(matter.Decisions) == 0 {
+			f.Unasked = append(f.Unasked, matter.field)
+			continue
+		}
+
+		q := question{Name: matter.field, Text: matter.Name + ". " + loc.Say("page/visit-was-so")}
 		for _, answer := range []string{yes, no, notAsked} {
 			q.Choices = append(q.Choices, option(q.Name, answer, loc.Say(answerTexts[answer])))
 		}
 		f.Questions = append(f.Questions, q)
-		f.Missing = append(f.Missing, option("missing", q.Name, matterName(loc, matter)))
 	}
 
 	return f
@@ -85,6 +92,11 @@ func readForm(values url.Values) (visit *commandv1.RecordVisit, problemKey strin
 	visit = &commandv1.RecordVisit{
 		Day: typed.Line(values.Get("day")), Asked: uint32(asked), Missing: &eventv1.MissingDecisions{},
 		Organisation: rpc.ClearText(values.Get("organisation")),
+	}
+
+	madeAt, isMoment := forms.Submission{Time: typed.Line(values.Get("sheet"))}.Instant()
+	if visit.SheetMadeAt = madeAt; !isMoment {
+		return visit, "visit/sheet"
 	}
 
 	for _, matter := range decision.Matters() {

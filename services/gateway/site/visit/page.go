@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
@@ -17,7 +18,8 @@ import (
 )
 
 type visitPage struct {
-	Group, Period string
+	// Sheet says when the list was made, which the form asks for.
+	Group, Period, Sheet string
 	// Department is the address of the department's first page.
 	Department string
 	// Done confirms a form, and Problem refuses it. WhyNot says why the reader may not record a visit.
@@ -30,8 +32,8 @@ type visitPage struct {
 }
 
 type matterList struct {
-	Name      string
-	Decisions []listedDecision
+	Name, field string
+	Decisions   []listedDecision
 }
 
 type listedDecision struct{ Day, Wording, How string }
@@ -65,7 +67,7 @@ func listByMatter(loc doc.Locale, decisions []*apiv1.DecisionRoles) (matters []m
 
 		// The wording of a vote is its question, which does not show a no.
 		day := loc.Date(d.ClosedAt)
-		if label == decision.LabelRejected {
+		if label == decision.LabelRejected || label == decision.LabelRefused {
 			day += " · " + outcometext.Label(string(loc), label)
 		}
 
@@ -73,14 +75,20 @@ func listByMatter(loc doc.Locale, decisions []*apiv1.DecisionRoles) (matters []m
 		if len(d.Roles) > 0 {
 			role = d.Roles[0].Role
 		}
+		how := loc.Say(groupsPart(d.Summary)) + " " + loc.Say(cmp.Or(roleTexts[role], "page/visit-role-other"))
+		if decision.Status(d.State) == decision.StatusReversed || outcomesummary.Has(d.Summary, outcomesummary.Overruled) {
+			how += " " + loc.Say("page/visit-reversed")
+		}
+
 		byMatter[d.Matter] = append(byMatter[d.Matter], listedDecision{
-			Day: day, Wording: typed.Isolate(cmp.Or(d.Summary.GetWording(), "…")),
-			How: loc.Say(groupsPart(d.Summary)) + " " + loc.Say(cmp.Or(roleTexts[role], "page/visit-role-other")),
+			Day: day, Wording: typed.Isolate(cmp.Or(d.Summary.GetWording(), "…")), How: how,
 		})
 	}
 
 	for _, matter := range decision.Matters() {
-		matters = append(matters, matterList{Name: matterName(loc, matter), Decisions: byMatter[matter]})
+		matters = append(matters, matterList{
+			Name: matterName(loc, matter), field: fieldOf(matter), Decisions: byMatter[matter],
+		})
 	}
 	return matters, byMatter[eventv1.Matter_MATTER_UNSPECIFIED]
 }

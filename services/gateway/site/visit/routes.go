@@ -81,6 +81,7 @@ func loadPage(r *site.Request, sent url.Values) (*visitPage, error) {
 
 	page.Group = titles.Group
 	page.Period = r.Say("page/visit-period", "from", r.Locale().Day(from), "to", r.Locale().Day(today))
+	page.Sheet = r.Say("page/visit-sheet", "when", r.Locale().Moment(timestamppb.New(now)))
 	page.Matters, page.Others = listByMatter(r.Locale(), roles.Decisions)
 
 	if sent == nil {
@@ -89,7 +90,7 @@ func loadPage(r *site.Request, sent url.Values) (*visitPage, error) {
 			sent.Set("organisation", own.Visits[0].Organisation)
 		}
 	}
-	page.Form = newForm(r.Locale(), sent, visitor.Name, today)
+	page.Form = newForm(r.Locale(), sent, visitor.Name, today, page.Matters)
 	return page, nil
 }
 

@@ -29,14 +29,16 @@ test("An evaluator records a visit and withdraws it", async (t) => {
   await plain.getByRole("link", { name: "La visita di chi valuta" }).click();
   assert.equal(await plain.getByRole("radio", { checked: true }).count(), 0);
   await plain.getByLabel("Quante persone").fill("4");
-  for (const question of await plain.getByRole("group", { name: /È andata così/ }).all()) {
-    await question.getByLabel("Sì").check();
-  }
+  const day = await plain.getByLabel("Giorno della visita").inputValue();
+  await plain.getByLabel("Giorno e ora del foglio").fill(`${day}T00:00`);
+  const questions = await plain.getByRole("group", { name: /È andata così/ }).all();
+  assert.ok(questions.length > 0);
+  for (const question of questions) await question.getByLabel("Sì").check();
   await plain.getByLabel("Niente").check();
   await plain.getByLabel("Il tuo ente").fill("x".repeat(121));
   await plain.getByRole("button", { name: "Registra la visita" }).click();
   await plain.getByRole("alert").getByText("al massimo 120").waitFor();
-  assert.equal(await plain.getByRole("radio", { checked: true }).count(), 3);
+  assert.equal(await plain.getByRole("radio", { checked: true }).count(), questions.length);
 
   await plain.getByLabel("Il tuo ente").fill("Università di Verona");
   await plain.getByRole("button", { name: "Registra la visita" }).click();
