@@ -97,6 +97,11 @@ func SurveyStreams(dir string, newCallback func(stream string) Each) ([]Stored, 
 	return scanForDamage(dir, runtime.GOMAXPROCS(0), newCallback)
 }
 
+// SurveyStream is Survey for the folder of one stream. A missing folder has no messages.
+func SurveyStream(folder string, onMessage Each) (*Stored, error) {
+	return scanStreamForDamage(folder, onMessage, new([]byte))
+}
+
 // scanForDamage checks every stream in a JetStream store directory, up to concurrency at a time. newCallback returns
 // the function that receives a stream's intact messages.
 func scanForDamage(dir string, concurrency int, newCallback func(stream string) Each) ([]Stored, error) {

@@ -3,6 +3,7 @@ package operations
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,10 +29,14 @@ const otherDepartment = "dsm-vero"
 
 // flipRecordBit damages a department's first commit. A second call undoes that.
 func flipRecordBit(t *testing.T, data, workspace string) {
-	path := filepath.Join(data, "log/jetstream/LOG/streams/LOG_"+workspace, "msgs/1.blk")
-	content := ReadFile(t, path)
-	content[40] ^= 1
-	WriteFile(t, path, content)
+	flipBitAt(t, recordFile(data, workspace, "msgs/1.blk"), 40)
+}
+
+// cutRecord leaves only the beginning of a department's first commit, so that no repair can prove where the log ended.
+func cutRecord(t *testing.T, data, workspace string) {
+	if err := os.Truncate(recordFile(data, workspace, "msgs/1.blk"), 40); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func (o *operation) departmentRestore(workspace string, more ...string) []string {
@@ -43,7 +48,7 @@ func (o *operation) loseDepartment(workspace string, flags ...string) {
 	o.t.Helper()
 	only := o.hosts[0]
 	only.front.stop()
-	flipRecordBit(o.t, only.front.data, workspace)
+	cutRecord(o.t, only.front.data, workspace)
 	only.front.start().await("`tavolo restore --department " + workspace + "`").stop()
 
 	only.expect(0, "Restored the department "+workspace, o.departmentRestore(workspace, flags...)...)
@@ -300,7 +305,7 @@ func TestRestoreDepartment_CanBeRepeatedAfterKill(t *testing.T) {
 	want := server.Roles()
 	server.Propose("perso")
 	server.Stop()
-	flipRecordBit(t, original, DSM)
+	cutRecord(t, original, DSM)
 
 	stride := int64(2)
 	if everycheck.Enabled() {

@@ -19,8 +19,9 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-// Department restores one workspace into the data folder of a single machine, and leaves the others as they are. It
-// stages that workspace as Run would, so the same rules decide which texts come back. version is the program's version.
+// Department restores one workspace into the data folder of a single machine, and leaves the others as they are. If a
+// backup has the damaged part of its log, it replaces only that. Otherwise it stages that workspace as Run would, so the
+// same rules decide which texts come back. version is the program's version.
 func (r Restore) Department(ctx context.Context, t *terminal.Terminal, workspace, version string) (err error) {
 	defer func() { err = explainFileError(err, r.DataDir, r.DataBackupDir, r.KeysDir) }()
 
@@ -33,6 +34,19 @@ func (r Restore) Department(ctx context.Context, t *terminal.Terminal, workspace
 	}
 	if !r.holdsLog() || len(r.Dirs()) > 1 {
 		return decider.Refuse("backup/department-needs-one-machine", "folder", r.DataDir)
+	}
+
+	if t.CanAsk() {
+		if err := askForFolder(ctx, t, &r.DataBackupDir, "cli/restore-ask-record-folder"); err != nil {
+			return err
+		}
+	}
+	isRepaired, err := r.repairDepartment(ctx, t, version)
+	if err != nil {
+		return err
+	}
+	if isRepaired {
+		return r.start(ctx, t)
 	}
 
 	backups, err := r.findDepartment(ctx, t)

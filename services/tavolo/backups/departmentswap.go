@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/storage/filelock"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
@@ -44,10 +43,7 @@ func (r Restore) installDepartment(
 		}
 	}
 
-	lock, err := filelock.Acquire(r.path(datadir.LockFile))
-	if errors.Is(err, filelock.ErrInUse) {
-		return "", node.FolderInUse(r.DataDir)
-	}
+	lock, err := r.lockDataDir()
 	if err != nil {
 		return "", err
 	}
