@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/feed"
@@ -90,5 +91,38 @@ func TestDeadLettersOfAClosedInitiativeStayAside(t *testing.T) {
 
 	if got := receiver.acceptedIDs(); !slices.Equal(got, []string{feed.ID("b", 1)}) {
 		t.Errorf("accepted entries = %v, want b:1", got)
+	}
+
+	server.setClosed("a", false)
+	server.release("b", 2) // spares the wait for the next poll
+	eventually(t, "the letter of a arrives", func() bool { return server.webhook(subscription.Id).DeadLetters == 0 })
+}
+
+func TestWebhook_GetsWhatWaitedWhileItsGroupWasPrivate(t *testing.T) {
+	t.Parallel()
+
+	server := newTestServer(t)
+	subscription := server.subscribe("t", nil)
+	server.release("a", 1, 2)
+	eventually(t, "the entries of a", func() bool { return len(server.pull("t", 0, 50).Entries) == 2 })
+	server.release("b", 1)
+	server.setClosed("a", true)
+
+	receiver := newReceiver(t, func(string) int { return http.StatusNoContent })
+	webhook := mustSend(server, feedcall.AddWebhook, &feedv1.WebhookRequest{Subscription: subscription.Id, Url: receiver.URL}).Webhook
+	eventually(t, "the webhook passes the private group", func() bool { return server.webhook(subscription.Id).Cursor == 3 })
+	if wait := must[time.Duration](t)(server.service.DeliverNext(webhook.Id)); wait > 5*time.Second {
+		t.Errorf("the webhook next looks at the private group in %v, want at most 5s", wait)
+	}
+
+	server.stop()
+	server.setClosed("a", false)
+	server.release("a", 3)
+	server.start()
+	eventually(t, "the webhook is up to date", func() bool { return server.webhook(subscription.Id).Cursor == 4 })
+
+	want := []string{feed.ID("b", 1), feed.ID("a", 1), feed.ID("a", 2), feed.ID("a", 3)}
+	if got := receiver.acceptedIDs(); !slices.Equal(got, want) {
+		t.Errorf("the webhook got %v, want %v", got, want)
 	}
 }

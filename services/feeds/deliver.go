@@ -29,6 +29,9 @@ type delivery struct {
 // errWebhookEnded reports that a webhook was deleted or its subscription has ended, so that its goroutine must stop.
 var errWebhookEnded = errors.New("feeds: webhook was deleted, or its subscription was revoked or has expired")
 
+// noResendRequests marks the delivery of an entry that is no dead letter.
+const noResendRequests = 0
+
 // If a webhook's subscription ended while the service was stopped, its goroutine deletes the secret and exits.
 func (s *Service) resumeDeliveries() error {
 	ids, err := s.store.query(s.ctx, `SELECT id FROM webhook WHERE length(secret) > 0`).Strings()
@@ -133,28 +136,27 @@ func (s *Service) deliverNext(ctx context.Context, webhookID string) (wait time.
 		return 0, err
 	}
 
-	const oneEntry, noResendRequests = 1, 0
+	// The page is read first, so that a group which becomes public in between still has its older entries sent first.
+	const oneEntry = 1
 	page, err := s.index.pageAfter(ctx, subscription.scope, webhook.cursor, oneEntry)
 	if err != nil {
 		return 0, err
 	}
-	if len(page.entries) > 0 {
-		return 0, s.attemptDelivery(ctx, webhookID, page.entries[0], noResendRequests)
-	}
-
-	skippedEntries := page.resumeAfter > webhook.cursor // they are outside the subscription's scope
-	if skippedEntries {
-		err = s.advanceCursor(ctx, webhookID, page.resumeAfter, keepStatus)
-	}
+	postponed, hasPostponed, err := s.nextPostponed(ctx, webhookID)
 
 	switch {
-	case !page.hasMore:
-		return idleWait, err
-	case skippedEntries:
+	case err != nil:
 		return 0, err
-	default: // the views service is being rebuilt and does not have the next entry yet
+	case postponed != nil:
+		return 0, s.deliverPostponed(ctx, webhookID, postponed)
+	case len(page.entries) > 0:
+		return 0, s.attemptDelivery(ctx, webhookID, page.entries[0], noResendRequests)
+	case page.resumeAfter > webhook.cursor: // past entries that are private, or outside the subscription's scope
+		return 0, s.skipEntries(ctx, webhookID, page)
+	case page.hasMore, hasPostponed: // nothing announces that the views have been rebuilt, or that a group is public again
 		return min(pollInterval, idleWait), nil
 	}
+	return idleWait, nil
 }
 
 // resendDeadLetter resends one dead letter, which is an entry that the webhook's receiver rejected. It picks the oldest
@@ -164,7 +166,8 @@ func (s *Service) resendDeadLetter(ctx context.Context, webhookID string) (found
 	var ref entryRef
 	var resendRequestCount uint64
 	found, err = s.store.query(ctx, `SELECT e.n, e.workspace, e.seq, d.again
-		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? AND again > 0 ORDER BY d.n LIMIT 1`, webhookID).
+		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ?1 AND again > 0
+		AND d.n NOT IN (SELECT n FROM postponed_delivery WHERE webhook = ?1) ORDER BY d.n LIMIT 1`, webhookID).
 		Find(&ref.number, &ref.workspace, &ref.logSequence, &resendRequestCount)
 	if !found {
 		return false, wrap("find dead letter", err)
@@ -175,9 +178,10 @@ func (s *Service) resendDeadLetter(ctx context.Context, webhookID string) (found
 	switch {
 	case err != nil || countKnownToViews == 0: // 0: the views service does not have the entry yet
 		return false, err
-	case len(loaded.entries) == 0: // no longer public; it can be resent once its initiative is public again
-		return true, s.store.exec(ctx, "cancel resend",
-			`UPDATE dead_letter SET again = 0 WHERE webhook = ? AND n = ?`, webhookID, int64(ref.number))
+	case len(loaded.entries) == 0: // not public now
+		return true, wrap("postpone resend", sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+			return postponeDelivery(tx, webhookID, ref.number)
+		}))
 	default:
 		return true, s.attemptDelivery(ctx, webhookID, loaded.entries[0], resendRequestCount)
 	}
@@ -217,7 +221,7 @@ func (s *Service) wipeEndedSubscription(ctx context.Context, subscriptionID, rea
 type webhookTarget struct {
 	id, subscription, url, secret string
 	enabled                       bool
-	// cursor is the number of the last entry that was delivered or skipped.
+	// cursor is the number of the last entry that was delivered, skipped or postponed.
 	cursor uint64
 	// failures counts the failed attempts for the current entry.
 	failures    int

@@ -27,9 +27,27 @@ func (s *Service) DeliverNext(webhookID string) (time.Duration, error) {
 	return s.deliverNext(s.ctx, webhookID)
 }
 
+// SendSummary sends the summary of the only list, whether or not it is due, and returns the sequences of its entries.
+func (s *Service) SendSummary() (sequences []uint64, err error) {
+	lists, err := s.followers.read(s.ctx, `confirmed > 0`)
+	if err != nil {
+		return nil, err
+	}
+
+	news, _, err := s.gatherNews(s.ctx, lists[0], maxEntryNumber)
+	if err != nil {
+		return nil, err
+	}
+	for _, entry := range news.Entries {
+		sequences = append(sequences, entry.Sequence)
+	}
+	return sequences, s.sendSummary(s.ctx, lists[0])
+}
+
 // GatherNews returns the news up to the entry newest for a weekly list. Its last summary was considered at the Unix time
 // checked, and went up to the entry cursor.
 func (s *Service) GatherNews(filter *feedv1.PublicFilter, checked int64, cursor, newest uint64) (summary.News, error) {
 	list := &feedv1.Follower{Filter: filter, Frequency: feedv1.Frequency_FREQUENCY_WEEKLY}
-	return s.gatherNews(s.ctx, followerRow{Follower: list, checked: checked, cursor: cursor}, newest)
+	news, _, err := s.gatherNews(s.ctx, followerRow{Follower: list, checked: checked, cursor: cursor}, newest)
+	return news, err
 }

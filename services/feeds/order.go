@@ -241,6 +241,7 @@ type entryRef struct {
 type page struct {
 	entries     []*feedv1.NumberedEntry
 	releasedAt  map[uint64]*timestamppb.Timestamp // see PullResponse
+	withheld    []uint64                          // numbers of the entries that were omitted, because they are not public now
 	resumeAfter uint64
 	hasMore     bool
 }
@@ -406,7 +407,9 @@ func (idx *entryIndex) loadEntries(ctx context.Context, refs []entryRef, into *p
 		switch {
 		case published == nil: // the views do not have it yet
 			return i, nil
-		case !published.Withheld:
+		case published.Withheld:
+			into.withheld = append(into.withheld, refs[i].number)
+		default:
 			into.add(withPublicIDs(idHost, refs[i].number, published.Entry), published.ReleasedAt)
 		}
 	}

@@ -98,7 +98,9 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 		return s.store.exec(ctx, "delete dead letter",
 			`DELETE FROM dead_letter WHERE webhook = ? AND n = ?`, webhook.id, int64(entry.N))
 	case verdict == accepted:
-		return s.advanceCursor(ctx, webhook.id, entry.N, response.status)
+		return wrap("advance cursor", sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+			return advanceCursor(tx, webhook.id, entry.N, response.status)
+		}))
 	case verdict == rejected && (isResend || isLastAttempt):
 		messaging.SetNumber(msg, metadataStatus, uint64(response.status))
 		return errRejected
@@ -115,13 +117,14 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 // keepStatus can be passed to advanceCursor instead of an HTTP status, to leave the webhook's last status unchanged.
 const keepStatus = 0
 
-// advanceCursorSQL is the statement of advanceCursor. Its arguments are the entry number, the HTTP status and the
-// webhook's id.
-const advanceCursorSQL = `UPDATE webhook
-	SET cursor = ?, failures = 0, next_try = 0, status = coalesce(nullif(?, 0), status) WHERE id = ?`
-
-func (s *Service) advanceCursor(ctx context.Context, webhookID string, entryNumber uint64, status int) error {
-	return s.store.exec(ctx, "advance cursor", advanceCursorSQL, int64(entryNumber), status, webhookID)
+// advanceCursor records that a webhook is done with an entry. A postponed entry lies behind the cursor already.
+func advanceCursor(tx sqlq.Conn, webhookID string, entryNumber uint64, status int) error {
+	if err := endPostponement(tx, webhookID, entryNumber); err != nil {
+		return err
+	}
+	return tx.Exec(`UPDATE webhook
+		SET cursor = max(cursor, ?), failures = 0, next_try = 0, status = coalesce(nullif(?, 0), status) WHERE id = ?`,
+		int64(entryNumber), status, webhookID)
 }
 
 // A webhook whose secret was deleted has ended, and is left unchanged.
@@ -164,7 +167,7 @@ func (s *Service) storeDeadLetter(ctx context.Context, msg *message.Message) err
 		if err != nil {
 			return err
 		}
-		if err := tx.Exec(advanceCursorSQL, entryNumber, status, webhookID); err != nil {
+		if err := advanceCursor(tx, webhookID, uint64(entryNumber), status); err != nil {
 			return err
 		}
 		return tx.Query(`SELECT count(*) FROM dead_letter WHERE webhook = ?`, webhookID).Scan(&deadLetterCount)

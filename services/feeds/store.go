@@ -32,10 +32,14 @@ import (
 //go:embed feeds.sql
 var schema string
 
-// followerSchema stands apart, because a change of schema would make feeds.db of earlier versions unreadable.
+// followerSchema and postponedSchema stand apart, because a change of schema would make feeds.db of earlier versions
+// unreadable.
 //
 //go:embed followers.sql
 var followerSchema string
+
+//go:embed postponed.sql
+var postponedSchema string
 
 const (
 	databaseFile = "feeds.db"
@@ -73,7 +77,7 @@ func openStore(dir string) (*store, error) {
 		return s, err
 	}
 
-	if err := s.exec(context.Background(), "create table of followers", followerSchema); err != nil {
+	if err := s.exec(context.Background(), "create tables", followerSchema+postponedSchema); err != nil {
 		return s, err
 	}
 

@@ -2,6 +2,7 @@ package feeds
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/decision"
@@ -26,7 +28,7 @@ func (s *Service) sendSummary(ctx context.Context, follower followerRow) error {
 		return wrap("read the last entry number", err)
 	}
 
-	news, err := s.gatherNews(ctx, follower, newest)
+	news, postponed, err := s.gatherNews(ctx, follower, newest)
 	if err != nil {
 		return err
 	}
@@ -43,41 +45,77 @@ func (s *Service) sendSummary(ctx context.Context, follower followerRow) error {
 		}
 	}
 
-	return s.store.exec(ctx, "record summary", `UPDATE follower SET cursor = ?, checked = ?, due = ? WHERE id = ?`,
-		int64(newest), news.Now.Unix(), summary.NextDue(follower.Frequency, news.Now).Unix(), follower.id)
+	return wrap("record summary", sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+		if err := storePostponedNews(tx, follower.id, postponed); err != nil {
+			return err
+		}
+		return tx.Exec(`UPDATE follower SET cursor = ?, checked = ?, due = ? WHERE id = ?`,
+			int64(newest), news.Now.Unix(), summary.NextDue(follower.Frequency, news.Now).Unix(), follower.id)
+	}))
 }
 
-// The first summary covers the past week or month.
-func (s *Service) gatherNews(ctx context.Context, follower followerRow, newest uint64) (summary.News, error) {
+// gatherNews also returns the groups whose news must wait. The first summary covers the past week or month.
+func (s *Service) gatherNews(
+	ctx context.Context, follower followerRow, newest uint64,
+) (news summary.News, postponed newsStarts, err error) {
 	filter, now := follower.Filter, s.clock()
-	news := summary.News{Base: s.baseURL(), Filter: filter, Since: time.Unix(follower.checked, 0), Now: now}
+	news = summary.News{Base: s.baseURL(), Filter: filter, Since: time.Unix(follower.checked, 0), Now: now}
+	own := newsStart{cursor: follower.cursor}
 	if follower.checked == 0 {
 		news.Since = summary.PeriodBefore(follower.Frequency, now)
+		own.since = news.Since.Unix()
 	}
 
-	all, err := bus.Call(ctx, s.options.Conn, query.ListWorkspaces, &apiv1.ListWorkspacesRequest{})
-	if err == nil {
-		err = publiclist.RequireReadable(all.Workspaces, filter.GetWorkspace())
+	starts, err := s.readNewsStarts(ctx, follower.id, own)
+	if err != nil {
+		return news, nil, err
 	}
-	if news.Departments = publiclist.Departments(filter, all.Workspaces); err != nil || len(news.Departments) == 0 {
-		return news, err
+	all, err := s.listDepartments(ctx, filter)
+	if err != nil {
+		return news, nil, err
+	}
+	postponed = starts.ofPrivateGroups(all)
+	if news.Departments = publiclist.Departments(filter, all); len(news.Departments) == 0 {
+		return news, postponed, nil
 	}
 
 	page, err := s.index.filteredPage(ctx, filter, newest+1, maxEntries)
 	if err != nil {
-		return news, err
+		return news, nil, err
 	}
+	if all, err = s.listDepartments(ctx, filter); err != nil { // a group may have become private meanwhile
+		return news, nil, err
+	}
+	maps.Copy(postponed, starts.ofPrivateGroups(all))
+
 	for _, numbered := range page.entries {
-		if numbered.N > follower.cursor && (follower.checked > 0 || numbered.Entry.RecordedAt.AsTime().After(news.Since)) {
+		group := groupRef{numbered.Entry.Workspace, numbered.Entry.Initiative}
+		start, hasNews := starts[group]
+		if _, isPostponed := postponed[group]; hasNews && !isPostponed && start.includes(numbered) {
 			news.Entries = append(news.Entries, numbered.Entry)
 		}
 	}
 
+	err = s.addReminders(ctx, &news)
+	return news, postponed, err
+}
+
+func (s *Service) listDepartments(ctx context.Context, filter *feedv1.PublicFilter) ([]*apiv1.WorkspaceView, error) {
+	all, err := bus.Call(ctx, s.options.Conn, query.ListWorkspaces, &apiv1.ListWorkspacesRequest{})
+	if err != nil {
+		return nil, err
+	}
+	return all.Workspaces, publiclist.RequireReadable(all.Workspaces, filter.GetWorkspace())
+}
+
+// addReminders adds the overdue and the waiting decisions, and the next meetings.
+func (s *Service) addReminders(ctx context.Context, news *summary.News) (err error) {
+	filter := news.Filter
 	if overdue := string(decision.LabelOverdue); filter.Label == "" || filter.Label == overdue {
 		onlyOverdue := proto.CloneOf(filter)
 		onlyOverdue.Label = overdue
 		if news.Overdue, err = s.listDecisions(ctx, onlyOverdue); err != nil {
-			return news, err
+			return err
 		}
 	}
 
@@ -85,12 +123,12 @@ func (s *Service) gatherNews(ctx context.Context, follower followerRow, newest u
 		onlyWaiting := proto.CloneOf(filter)
 		onlyWaiting.Part = waiting
 		if news.Waiting, err = s.listDecisions(ctx, onlyWaiting); err != nil {
-			return news, err
+			return err
 		}
 	}
 
 	news.Meetings, err = s.nextMeetings(ctx, filter, news.Departments)
-	return news, err
+	return err
 }
 
 func (s *Service) listDecisions(ctx context.Context, filter *feedv1.PublicFilter) ([]*apiv1.GroupDecision, error) {
