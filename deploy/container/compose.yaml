@@ -29,6 +29,40 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     ulimits: {core: 0, nofile: 65536}
+  # A container has no timers, so this one does the work of the package's tavolo-backup.timer and .service.
+  backup:
+    image: tavolo
+    pull_policy: never
+    restart: unless-stopped
+    # It also gets the folders that an override file gives to Tavolo.
+    volumes_from: [tavolo]
+    volumes:
+      - backup-timer:/var/tmp
+    environment:
+      TAVOLO_LANG: ${TAVOLO_LANG:-it}
+      TZ: Europe/Rome
+    # A day begins at 02:30 here. A host that is off at that time makes the backup ten minutes after its start.
+    entrypoint:
+      - sh
+      - -c
+      - |
+        umask 077
+        day() { date -d '150 minutes ago' +%F; }
+        [ -e /var/tmp/day ] || day > /var/tmp/day
+        while sleep 600; do
+          [ "$$(day)" != "$$(cat /var/tmp/day)" ] || continue
+          nice -n 10 ionice -t -c idle tavolo backup --keep 30 --drill
+          day > /var/tmp/day
+        done
+    init: true
+    # Tavolo's own checks report a backup that failed or is late.
+    healthcheck: {disable: true}
+    network_mode: none
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    ulimits: {core: 0, nofile: 65536}
 networks:
   default:
     ipam:
@@ -40,3 +74,5 @@ volumes:
   # Put these two on other disks.
   record-backup:
   keys-backup:
+  # It has only the day of the last nightly backup.
+  backup-timer:
