@@ -46,7 +46,11 @@ func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatc
 		l.enqueue(vote, wellFormed...)
 	}
 
-	return awaitBallotResults(allBallots)
+	results, err := awaitBallotResults(allBallots)
+	if err == nil && len(wellFormed) > 0 {
+		err = l.makeDurable(vote.workspace)
+	}
+	return results, err
 }
 
 func awaitBallotResults(ballots []*queuedCommand) (*commandv1.BallotResults, error) {

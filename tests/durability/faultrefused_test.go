@@ -2,9 +2,11 @@ package durability
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -82,6 +84,29 @@ func (l *laboratory) refusedWriteTrial(seed uint64) trial {
 		cut := faults.Cut{At: disk.Now(), Keep: faults.Keep(random.IntN(3)), Seed: seed}
 		return append(violations, l.checkAfterCut(life, cut)...)
 	}}
+}
+
+// The simulated disk saves a file's name with its content, as ext4 does, so no power cut would show a missing sync.
+func TestNamesOfNewLogFilesAreSynced(t *testing.T) {
+	t.Parallel()
+
+	life, err := openLaboratory(t).sharedOrNewLife(*faultsSeed, 5)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	isSynced := map[string]bool{}
+	for _, op := range life.disk.Ops() {
+		switch {
+		case op.Kind == faults.Make && strings.Contains(op.Path, "/LOG_"+DSM+"/msgs/") && strings.HasSuffix(op.Path, ".blk"):
+			isSynced[filepath.Dir(op.Path)] = false
+		case op.Kind == faults.Sync && filepath.Base(op.Path) == "msgs":
+			isSynced[op.Path] = true
+		}
+	}
+	if len(isSynced) == 0 || slices.Contains(slices.Collect(maps.Values(isSynced)), false) {
+		t.Errorf("folders synced after their last new file = %v, want all", isSynced)
+	}
 }
 
 // After a failed sync, the commit is only in the system's cache. Later commits must not be stored behind that hole.
