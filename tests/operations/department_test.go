@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/storage/erased"
 	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/faults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -126,6 +127,39 @@ func TestRestore_EndsSeatsThatTheRecordLacks(t *testing.T) {
 			})
 			only.front.await("clerk: erased a person")
 			o.backUp()
+		})
+	}
+}
+
+func TestRestore_ListsNoFormerMemberAgain(t *testing.T) {
+	t.Parallel()
+
+	o := beginOperation(t, 1)
+	left, removed, returned := o.enter(), o.enter(), o.enter()
+	o.backUp()
+
+	end := func(p person) *commandv1.EndMembership {
+		return &commandv1.EndMembership{Workspace: DSM, Initiative: Orari, Participant: p.participant}
+	}
+	o.send(returned.phone, end(returned))
+	o.send(o.operator, &commandv1.ResumeMembership{Workspace: DSM, Initiative: Orari, Participant: returned.participant})
+	o.send(left.phone, end(left))
+	o.send(o.operator, &apiv1.SetGrantRequest{Workspace: DSM, Initiative: Orari, Account: removed.account})
+	o.send(o.operator, end(removed))
+	Until(t, "the list of erasures has the last end", func() bool {
+		list, _ := erased.Read(monitor.ErasureList(o.hosts[0].front.data))
+		return len(list.Latest(erased.Removal)) > 0
+	})
+
+	o.loseDepartment(DSM)
+	for p, want := range map[person]eventv1.MembershipEnd{
+		left:     eventv1.MembershipEnd_MEMBERSHIP_END_LEFT,
+		removed:  eventv1.MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN,
+		returned: eventv1.MembershipEnd_MEMBERSHIP_END_UNSPECIFIED,
+	} {
+		Until(t, fmt.Sprint("a membership has the end ", want), func() bool {
+			group := o.send(o.operator, getGroup).(*apiv1.InitiativeView)
+			return FindParticipant(group, p.participant).GetMembershipEnd().GetEnd() == want
 		})
 	}
 }

@@ -27,6 +27,8 @@ const (
 	PublicPlaces   Kind = "places"  // workspace, initiative
 	NamesInMinutes Kind = "names"   // workspace, initiative
 	AnswerLink     Kind = "link"    // workspace, initiative or decision, letter or ""
+	Departure      Kind = "left"    // workspace, initiative, participant
+	Removal        Kind = "removed" // workspace, initiative, participant
 )
 
 // The kinds that the people service stores. A tag tells one secret of an account from the next.
@@ -57,7 +59,7 @@ const (
 
 // IDCounts has the number of IDs of each kind.
 var IDCounts = map[Kind]int{
-	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2, AnswerLink: 3,
+	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2, AnswerLink: 3, Departure: 3, Removal: 3,
 	Request: 1, SignIn: 2, Right: 3, Invitation: 1, Token: 1, Passkey: 2, Card: 2, RecoveryWords: 2, Login: 2,
 	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1, Answers: 2,
 }

@@ -63,6 +63,16 @@ func Stated(workspace string, seq uint64, commit *eventv1.Commit, fileName func(
 			if answer := fact.ConsentStated; !answer.Unasked {
 				add(Consent, answer.Given, answer.Participant, answer.Consent)
 			}
+		case *eventv1.Event_MembershipEnded:
+			switch ended := fact.MembershipEnded; ended.End {
+			case eventv1.MembershipEnd_MEMBERSHIP_END_LEFT:
+				add(Departure, false, ended.Participant)
+			case eventv1.MembershipEnd_MEMBERSHIP_END_REMOVED, eventv1.MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN:
+				add(Removal, false, ended.Participant)
+			}
+		case *eventv1.Event_MembershipResumed:
+			add(Departure, true, fact.MembershipResumed.Participant)
+			add(Removal, true, fact.MembershipResumed.Participant)
 		case *eventv1.Event_PublicationSet:
 			add(PublicGroup, fact.PublicationSet.Public)
 			if withoutNames := fact.PublicationSet.MinutesWithoutNames; withoutNames != nil {

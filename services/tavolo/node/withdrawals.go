@@ -30,6 +30,7 @@ const ledgerRetryInterval = 500 * time.Millisecond
 // whether the group is public.
 var recordedKinds = []erased.Kind{
 	erased.PublicGroup, erased.NamesInMinutes, erased.PublicPlaces, erased.Consent, erased.File, erased.AnswerLink,
+	erased.Departure, erased.Removal,
 }
 
 // repeatWithdrawals records again the withdrawals that the list of erasures has and the record has lost. It runs before
@@ -158,6 +159,11 @@ func withdrawalCommand(entry erased.Entry, commits []eventlog.Recorded) proto.Me
 			Workspace: workspace, Initiative: id, Participant: entry.IDs[2],
 			Consents: []*eventv1.ConsentStated{{Consent: entry.IDs[3], Version: initiative.ConsentsVersion}},
 		}
+	case entry.Kind == erased.Departure, entry.Kind == erased.Removal:
+		// The reason for a removal is lost, and only a withdrawal of access needs none.
+		return &commandv1.EndMembership{
+			Workspace: workspace, Initiative: id, Participant: entry.IDs[2], AccessWithdrawn: entry.Kind == erased.Removal,
+		}
 	case document != 0:
 		return &commandv1.WithdrawDocument{Workspace: workspace, Session: id, Number: document}
 	}
@@ -195,6 +201,9 @@ func (n *Node) recordWithdrawal(ctx context.Context, nc *nats.Conn, entry erased
 	command := commandv1.NewCommand(body)
 	command.Id = uuid.Must(uuid.NewV7()).String()
 	command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR}
+	if entry.Kind == erased.Departure { // otherwise the record would say that she was removed
+		command.Actor.Participant = entry.IDs[2]
+	}
 
 	for attempt := 0; ; attempt++ {
 		receipt, err := bus.Record(ctx, nc, entry.IDs[0], command)
