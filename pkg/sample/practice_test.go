@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/wording/cautiontext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/cautiontext"
 )
 
 var honestYears = flag.Int("honest-years", 0, "measure the rate of false cautions over this many years of 60 departments")

@@ -99,7 +99,7 @@ func TestMembersAreRefusedFiguresBySide(t *testing.T) {
 
 	for procedure, fields := range map[string]string{
 		apipath.HeadlineServiceListHeadlines: inGroup, apipath.HeadlineServiceListEvaluatedDecisions: inGroup,
-		apipath.HeadlineServiceListYears: inGroup, apipath.EvidenceServiceListRoleLedger: inGroup,
+		apipath.FactServiceGetFacts: inGroup, apipath.HeadlineServiceListYears: inGroup, apipath.EvidenceServiceListRoleLedger: inGroup,
 		apipath.EvidenceServiceListFindings: inGroup, apipath.RoleServiceListPersonRoles: inGroup,
 		apipath.RoleServiceGetPeopleTable: inGroup, apipath.RoleServiceSummariseRoles: `"decisions":{` + inGroup + `}`,
 	} {

@@ -75,9 +75,12 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		},
 		query.GroupFigures.Subject:         &apiv1.ListHeadlinesRequest{Workspace: "dsm", Initiative: "csm", Period: period},
 		query.GroupFigureDecisions.Subject: &apiv1.ListEvaluatedDecisionsRequest{Workspace: "dsm", Initiative: "csm", Period: period},
-		query.GetPeopleTable.Subject:       &apiv1.GetPeopleTableRequest{Workspace: "dsm", Period: period},
-		query.ListPersonRoles.Subject:      &apiv1.ListPersonRolesRequest{Workspace: "dsm", Period: period},
-		query.ListEvents.Subject:           &apiv1.ListEventsRequest{Workspace: "dsm"},
+		query.GetFacts.Subject: &apiv1.GetFactsRequest{
+			Workspace: "dsm", Period: period, NamedCases: 3, WithSides: true, Quoted: apiv1.QuotedDecisions_QUOTED_DECISIONS_LATEST,
+		},
+		query.GetPeopleTable.Subject:  &apiv1.GetPeopleTableRequest{Workspace: "dsm", Period: period},
+		query.ListPersonRoles.Subject: &apiv1.ListPersonRolesRequest{Workspace: "dsm", Period: period},
+		query.ListEvents.Subject:      &apiv1.ListEventsRequest{Workspace: "dsm"},
 		query.ListRevisions.Subject: &apiv1.ListRevisionsRequest{
 			Workspace: "dsm", Since: timestamppb.New(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)),
 		},

@@ -78,7 +78,7 @@ func TestReportsFirstPageHasThePagesNumbers(t *testing.T) {
 	want = append(want, fmt.Sprintf("service users was %s In 2025, in %d departments, the role was %s", roles(2026), before, roles(2025)))
 
 	table := between(read("/territory", 2026), "<table", "</table>")
-	const wait = "A request has waited"
+	const wait = " had no answer"
 	if got, inTable := strings.Count(first, wait), strings.Count(table, wait); got != inTable || got == 0 {
 		t.Errorf("the first page has %d waits, want the table's %d, and some", got, inTable)
 	}

@@ -294,9 +294,16 @@ func (d *drawnDepartment) cells() string {
 func (d *drawnDepartment) heading() string {
 	name := d.id
 	if d.sent > d.answered {
-		name += `\D+A request has waited for \d+ months`
+		name += `\D+` + d.waits()
 	}
 	return name + fmt.Sprintf(`\D+present: %d of %d\. Items that they proposed: %d of %d\. `, d.users, d.people, d.proposed, d.items)
+}
+
+func (d *drawnDepartment) waits() string {
+	if n := d.sent - d.answered; n > 1 {
+		return fmt.Sprintf(`%d requests have had no answer, the oldest for \d+ months`, n)
+	}
+	return `One request has had no answer for \d+ months`
 }
 
 // yearsRow returns a pattern for the department's row in the table of years. roles is the column that only a report has.
@@ -308,7 +315,7 @@ func (d *drawnDepartment) yearsRow(matter int, roles string) string {
 
 	row := fmt.Sprintf(`%s %s\D*%s%s`, d.id, d.years(matter), roles, proposed)
 	if d.sent > d.answered {
-		row += `.{1,200}A request has waited for \d+ months`
+		row += `.{1,200}` + d.waits()
 	}
 	return row
 }

@@ -24,7 +24,7 @@ func TestTerritoryOpensOnTheYearThatHasEnded(t *testing.T) {
 	}
 	const wholeReport, ofJanuary, ofMarch = `href="/report?place=nation"`, "/d/piano:s%d-01-05:d", "/d/piano:s%d-03-05:d"
 	expect("/territory", fmt.Sprintf("In %d (so far), the role", thisYear), wholeReport)
-	expect("/w/dsm/audit/groups", "!<table", "/w/dsm/i/piano/visit")
+	expect("/w/dsm/audit/groups", "Decisive in 1", fmt.Sprint(thisYear, " (so far)"), "/w/dsm/i/piano/visit")
 
 	importPlanning(server, 1, 3, staffOutvoteUsers)
 	importPlanning(server, 2, 3, staffOutvoteUsers)
@@ -39,7 +39,6 @@ func TestTerritoryOpensOnTheYearThatHasEnded(t *testing.T) {
 
 	expect(fmt.Sprint("/territory?period=", thisYear), fmt.Sprintf("In %d (so far), the role", thisYear), fmt.Sprintf(ofJanuary, thisYear))
 	expect("/territory?period=all", `href="/report?place=nation"`)
-	expect("/w/dsm/audit/groups", "<table")
 }
 
 func TestTerritoryTellsWhatADepartmentsReportDoes(t *testing.T) {
@@ -54,7 +53,7 @@ func TestTerritoryTellsWhatADepartmentsReportDoes(t *testing.T) {
 		fmt.Sprint(lastYear-1, "-02-19T12:00:00Z")))
 	evaluator := admit(server, apiv1.Grant_GRANT_READ, "dsm")
 
-	const passedOn, answered = "A request was passed on to another body", "The department answered this caution on"
+	const passedOn, answered = "passed on to another body", "The department answered this caution on"
 	ofYears := fmt.Sprintf("wanted the opposite (a caution for %d–%d).", lastYear-2, lastYear)
 	inYear := fmt.Sprintf("?from=%[1]d-01-01&to=%[1]d-12-31", lastYear)
 	reports := []string{"/report" + inYear, "/report" + inYear + "&departments=dsm", "/w/dsm/report" + inYear}
@@ -85,7 +84,11 @@ func TestRequestsThatWerePassedOnHideNoWaitForTheManagement(t *testing.T) {
 	evaluator := admit(server, apiv1.Grant_GRANT_READ, "dsm")
 
 	inYear := fmt.Sprintf("?from=%[1]d-01-01&to=%[1]d-12-31", lastYear)
-	for _, address := range []string{"/report" + inYear, "/report" + inYear + "&departments=dsm", "/w/dsm/report" + inYear, "/territory"} {
-		evaluator.ExpectPage(address, nil, http.StatusOK, "A request was passed on to another body", "A request has waited for")
+	const earlier = "An earlier request has been waiting"
+	for address, wait := range map[string]string{
+		"/report" + inYear: earlier, "/report" + inYear + "&departments=dsm": earlier, "/w/dsm/report" + inYear: earlier,
+		"/territory": "One request has had no answer",
+	} {
+		evaluator.ExpectPage(address, nil, http.StatusOK, "passed on to another body", wait)
 	}
 }

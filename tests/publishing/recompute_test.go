@@ -9,11 +9,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/wording/cautiontext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/node"
@@ -58,13 +58,13 @@ func departmentHeadline(t *testing.T, queries apiclient.Queries, workspace strin
 
 func testCautions(t *testing.T, queries apiclient.Queries) {
 	for workspace, want := range map[string]string{
-		"one-user-007":    "In 18 of 18 votes, there was only one service user",
-		"light-votes-008": "In 18 of 18 votes, a service user's vote weighed less",
+		"one-user-007":    "In 18 of 18 decisions, there was only one service user",
+		"light-votes-008": "In 18 of 18 decisions, a service user's vote weighed less",
 		"abstaining-009":  "Service users abstained in 18 of 18 votes.",
 		"outvoted-010":    "Service users lost 18 of the 18 votes",
 		"director-011":    "In 5 of 18 decisions one person or someone outside the group decided",
 		"split-012":       "21 of 36",
-		"copied-013":      "7 of 12 meetings have the same time and votes as another one",
+		"copied-013":      "7 of 12 meetings have the same time and outcomes as another one",
 		"no-rule-014":     "15 of 18 decisions are left out",
 		"totals-only-015": "18 of 18 decisions were written up more than 30 days later",
 		"relabelled-016":  "A group changed its scope after 15 of the 18 decisions.",

@@ -350,7 +350,7 @@ func compareTables(t *testing.T, one, three regionServer, query string) {
 }
 
 // tablesOfSingleRows are about single decisions, items, events or people, which stay on their own server.
-var tablesOfSingleRows = []string{"roles", "decisions", "events", "findings", "votes", "people"}
+var tablesOfSingleRows = []string{"roles", "decisions", "events", "findings", "votes", "marks"}
 
 func compareExports(t *testing.T, one, three regionServer, query string) {
 	t.Helper()

@@ -32,8 +32,10 @@ var correctedResults = map[string]*regexp.Regexp{
 		`|/GetTable3\?.*\.rows\[1[123]\]\.(missing|(evidenced|sampled|possible|finite|worstCase)\.\w+)$`),
 }
 
-// retiredResults matches what the changelog has removed: a method, the names of earlier rules, and the overall role.
-var retiredResults = regexp.MustCompile(`/GetFigures\?|\.rules$|/ListRoleLedger\?.*\.rows\[\d+\]\.role$`)
+// retiredResults matches what the changelog has removed: a method, the names of earlier rules, the overall role, and
+// Table 3's shares of departments without tools.
+var retiredResults = regexp.MustCompile(`/GetFigures\?|\.rules$|/ListRoleLedger\?.*\.rows\[\d+\]\.role$` +
+	`|/GetTable3\?.*\.rows\[[456]\]\.\w+$`)
 
 func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 	t.Parallel()

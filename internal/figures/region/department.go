@@ -91,6 +91,23 @@ func (d *Department) Excerpt(who string, from, to time.Time) (excerpt Excerpt, o
 	return excerpt, true
 }
 
+// YearsWithDecisions returns the calendar years in which the department decided anything, in one view of service users.
+func (d *Department) YearsWithDecisions(who string) (years []uint32) {
+	if d.SummaryOnly() {
+		return nil
+	}
+
+	for _, view := range d.Detail.Views {
+		for _, year := range view.Years {
+			basis := year.Headline.GetBasis()
+			if view.Who == who && year.Year != 0 && basis.GetDecisions()+basis.GetLeftOut() > 0 {
+				years = append(years, year.Year)
+			}
+		}
+	}
+	return years
+}
+
 // yearOf returns the calendar year whose quarters are exactly the selected ones, or 0 if they are the whole record. A
 // record within one year is both, so from decides.
 func yearOf(all, selected []*apiv1.SignedQuarter, from time.Time) (year uint32, ok bool) {

@@ -10,11 +10,12 @@ const (
 	SignWaiting Sign = "waiting"
 	SignOverdue Sign = "overdue"
 	SignStopped Sign = "stopped"
+	SignDropped Sign = "dropped"
 	NoSign      Sign = ""
 )
 
 // Signs has all values of Sign, in the order of the squares.
-var Signs = []Sign{SignDone, SignInPart, SignWaiting, SignOverdue, SignStopped, NoSign}
+var Signs = []Sign{SignDone, SignInPart, SignWaiting, SignOverdue, SignStopped, SignDropped, NoSign}
 
 var resultSigns = map[Result]Sign{
 	ResultDone: SignDone, ResultFollowed: SignDone, ResultAnswered: SignDone,
@@ -28,7 +29,7 @@ var resultSigns = map[Result]Sign{
 
 	ResultRefused: SignStopped, ResultBlocked: SignStopped, ResultReversed: SignStopped, ResultNotFollowed: SignStopped,
 
-	ResultRejected: NoSign, ResultCalledOff: NoSign, ResultReplaced: NoSign, ResultDecidedByOthers: NoSign,
+	ResultRejected: SignDropped, ResultCalledOff: SignDropped, ResultReplaced: SignDropped, ResultDecidedByOthers: SignDropped,
 }
 
 // Sign returns NoSign for a code that this version does not know, which a later version's signed file can have.

@@ -3,7 +3,6 @@ package firstpagetext
 import (
 	"slices"
 
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -137,13 +136,13 @@ func (w Writer) withoutAnswer(page *apiv1.FirstPage) string {
 }
 
 func (w Writer) longestWait(page *apiv1.FirstPage) string {
-	waits, waiting := KnownWaits(page), page.GetRequests().GetWaiting()
+	waits, waiting := knownWaits(page), page.GetRequests().GetWaiting()
 	var count string
 	if waiting > 0 {
 		count = w.count("page/first-waiting", waiting) + "."
 	}
 
-	i := slices.IndexFunc(waits, func(wait *apiv1.Quote) bool { return decision.Label(wait.Label) != decision.LabelPassedOn })
+	i := slices.IndexFunc(waits, func(wait *apiv1.Quote) bool { return !isPassedOn(wait) })
 	switch {
 	case i < 0:
 		return count
@@ -159,7 +158,7 @@ func (w Writer) longestWait(page *apiv1.FirstPage) string {
 
 func (w Writer) passedOn(page *apiv1.FirstPage) string {
 	waits, n := page.GetLongestWaits(), page.GetRequests().GetPassedOn()
-	i := slices.IndexFunc(waits, func(wait *apiv1.Quote) bool { return decision.Label(wait.Label) == decision.LabelPassedOn })
+	i := slices.IndexFunc(waits, isPassedOn)
 	if i < 0 {
 		return w.count("page/first-passed-on", n)
 	}

@@ -40,9 +40,9 @@ var deedKeys = map[decision.Label]string{
 	decision.LabelDone: "page/overview-deed-part",
 }
 
-// KnownWaits returns the waits that a first page tells of, the oldest first. Requests that were passed on can fill its
+// knownWaits returns the waits that a first page tells of, the oldest first. Requests that were passed on can fill its
 // list of the longest, so this adds the one whose answer the page asks of the management. It may be there twice.
-func KnownWaits(page *apiv1.FirstPage) []*apiv1.Quote {
+func knownWaits(page *apiv1.FirstPage) []*apiv1.Quote {
 	waits := slices.Clone(page.GetLongestWaits())
 	for _, step := range page.GetNextSteps() {
 		if step.Code == string(evidence.NextAnswer) && step.Decision != nil {
@@ -52,25 +52,16 @@ func KnownWaits(page *apiv1.FirstPage) []*apiv1.Quote {
 	return waits
 }
 
-// OpenWaits gives the longest wait for the management, and the longest for another body. A signed file does not tell
-// them apart.
-func (w Writer) OpenWaits(oldestFirst []*apiv1.Quote) string {
-	var keys, sentences []string
-	for _, wait := range oldestFirst {
-		key := "page/years-wait"
-		switch decision.Label(wait.Label) {
-		case "":
-			key = "page/years-wait-unknown"
-		case decision.LabelPassedOn:
-			key = "page/years-wait-passed-on"
-		}
-
-		if !slices.Contains(keys, key) {
-			keys, sentences = append(keys, key), append(sentences, w.say(key, "wait", w.Waited(wait.At)))
-		}
+// OpenWaits is the part of Management that is about the requests which still wait.
+func (w Writer) OpenWaits(page *apiv1.FirstPage) string {
+	var elsewhere string
+	if slices.ContainsFunc(page.GetLongestWaits(), isPassedOn) {
+		elsewhere = w.passedOn(page)
 	}
-	return join(" ", sentences...)
+	return emphasized(join(" ", w.longestWait(page), elsewhere)).String()
 }
+
+func isPassedOn(wait *apiv1.Quote) bool { return decision.Label(wait.Label) == decision.LabelPassedOn }
 
 // Waited says how long a request has waited, such as "for 7 months".
 func (w Writer) Waited(sentAt *timestamppb.Timestamp) string {

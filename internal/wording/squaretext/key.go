@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/wording/firstpagetext"
 	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
@@ -34,7 +33,8 @@ var groupMeaningKeys = map[evidence.RowWord]string{
 
 var signKeys = map[followup.Sign]string{
 	followup.SignDone: "page/sign-done", followup.SignInPart: "page/sign-in-part", followup.SignWaiting: "page/sign-waiting",
-	followup.SignOverdue: "page/sign-overdue", followup.SignStopped: "page/sign-stopped", followup.NoSign: "page/sign-none",
+	followup.SignOverdue: "page/sign-overdue", followup.SignStopped: "page/sign-stopped", followup.SignDropped: "page/sign-dropped",
+	followup.NoSign: "page/sign-unknown",
 }
 
 // Key explains the fills of some decisions, and then their signs. It is empty without decisions.
@@ -45,9 +45,6 @@ func Key(lang string, parts ...*apiv1.RowPart) []KeyEntry {
 		if slices.ContainsFunc(runs, func(run Run) bool { return run.Sign == sign && hadSay(evidence.RowWord(run.Kind)) }) {
 			key = append(key, KeyEntry{Sign: sign, Meaning: catalogue.Pages.Say(lang, signKeys[sign])})
 		}
-	}
-	if _, isKnown := firstpagetext.Results(parts...); !isKnown && len(runs) > 0 {
-		key[len(key)-1].Meaning = catalogue.Pages.Say(lang, "page/sign-none-or-unknown")
 	}
 	return key
 }

@@ -57,10 +57,10 @@ func TestKeyIsTrueOfEveryResultInTheContract(t *testing.T) {
 		{"unanswered", followup.SignOverdue, [3]string{"non risulta una risposta", "non risulta una risposta", "no answer recorded"}},
 		{"waiting passed_on", followup.SignWaiting, [3]string{"in attesa", "si aspetta", "waiting"}},
 		{"unsent in_progress to_do", followup.SignWaiting, [3]string{"non risulta attuata", "non risulta fatta", "not recorded as done"}},
-		{"rejected", followup.NoSign, [3]string{"respinta", "il gruppo ha detto no", "rejected"}},
-		{"called_off", followup.NoSign, [3]string{"ritirata", "lasciato stare", "called off"}},
-		{"replaced", followup.NoSign, [3]string{"sostituita", "cambiato idea", "replaced"}},
-		{"decided_by_others", followup.NoSign, [3]string{"decisa da altri", "hanno deciso altri", "decided by others"}},
+		{"rejected", followup.SignDropped, [3]string{"respinta", "il gruppo ha detto no", "rejected"}},
+		{"called_off", followup.SignDropped, [3]string{"ritirata", "lasciato stare", "called off"}},
+		{"replaced", followup.SignDropped, [3]string{"sostituita", "cambiato idea", "replaced"}},
+		{"decided_by_others", followup.SignDropped, [3]string{"decisa da altri", "hanno deciso altri", "decided by others"}},
 	}
 
 	placed, inContract := map[string]bool{}, map[string]bool{}

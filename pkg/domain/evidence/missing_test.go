@@ -55,8 +55,8 @@ func TestPeopleWithoutConstituencyMayBeUsers(t *testing.T) {
 	if no := findRow(t, table, "engages", "no"); *no.Evidenced != (evidence.Share{Part: 1, Whole: 2}) || no.Missing != 1 {
 		t.Errorf("engages/no = %+v, want 1 of 2 and 1 missing", no)
 	}
-	if no := findRow(t, table, "tools", "no"); *no.Evidenced != (evidence.Share{Part: 3, Whole: 3}) || no.Missing != 0 {
-		t.Errorf("tools/no = %+v, want 3 of 3 and none missing", no)
+	if no := findRow(t, table, "tools", "no"); no.Evidenced != nil {
+		t.Errorf("tools/no = %+v, want no figure, because a tool may be used outside Tavolo", no)
 	}
 }
 

@@ -101,6 +101,8 @@ type Row struct {
 	// Evidenced is the measured share: how many departments' event logs show this answer. Departments without data for
 	// the question are left out. It is nil if event logs cannot answer the question.
 	Evidenced *Share
+	// IsMinimum is true if further departments may have this answer. Evidenced then has no intervals.
+	IsMinimum bool
 	// Sampled is the confidence interval of the measured share, if the departments are a sample of an infinite
 	// population.
 	Sampled Interval
@@ -199,6 +201,8 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 		share := Share{Part: len(row.Departments), Whole: answeredByQuestion[option.questionCode]}
 		switch option.questionCode {
 		case "extent": // event logs cannot answer this question
+		case "tools":
+			row.setMinimum(len(departments))
 		case "areas": // asked only of departments that engage service users
 			const unknownPopulation = 0
 			unknown := row.countUnknownAreas(departments)
@@ -210,7 +214,7 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 			row.setEvidence(share, population, withoutDataCount)
 		}
 
-		if row.Evidenced != nil && row.Published != nil && row.Evidenced.Whole >= MinDepartmentsToCompare {
+		if row.Evidenced != nil && !row.IsMinimum && row.Published != nil && row.Evidenced.Whole >= MinDepartmentsToCompare {
 			if difference, ok := row.Evidenced.Minus(row.Published.Share); ok {
 				row.FromSurvey = &difference
 			}
@@ -303,6 +307,15 @@ func (r *Row) countDoubts(departments []Department) {
 			r.NotConfirmed++
 		}
 	}
+}
+
+// setMinimum answers a question to which no record can say no, because a focus group may be held outside Tavolo.
+func (r *Row) setMinimum(departments int) {
+	if r.Option != "yes" || len(r.Departments) == 0 {
+		r.Departments = nil
+		return
+	}
+	r.Evidenced, r.IsMinimum = &Share{Part: len(r.Departments), Whole: departments}, true
 }
 
 // setEvidence stores in the row the share that was measured from the departments' event logs, with its confidence

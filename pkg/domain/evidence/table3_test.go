@@ -99,8 +99,8 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 		if row.Published == nil {
 			t.Errorf("%s %s has no published row", row.Item, row.Option)
 		}
-		if (row.Evidenced == nil) != (row.Item == "extent") {
-			t.Errorf("%s %s: evidenced %v, want nil exactly for the extent", row.Item, row.Option, row.Evidenced)
+		if (row.Evidenced == nil) != (row.Item == "extent" || row.Item == "tools" && row.Option != "yes") {
+			t.Errorf("%s %s: evidenced %v, want nil exactly for the extent, and for tools without a yes", row.Item, row.Option, row.Evidenced)
 		}
 		// Departments that held focus groups.
 		if row.Item == "tools" && row.Option == "yes" && row.Evidenced.Part != 35 {

@@ -115,6 +115,20 @@ func Find(name string) (Region, bool) {
 	return Region{}, false
 }
 
+// MaxInOneList is the number of departments that a page lists without dividing them.
+const MaxInOneList = 12
+
+// IsListedByRegion reports whether some departments are too many for one list, and lie in several regions. It takes the
+// region of each, by name or code.
+func IsListedByRegion(regionOfEach []string) bool {
+	codes := map[string]bool{}
+	for _, name := range regionOfEach {
+		region, _ := Find(name)
+		codes[region.Code] = true
+	}
+	return len(regionOfEach) > MaxInOneList && len(codes) > 1
+}
+
 func normalise(name string) string {
 	name = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "regione ")
 	return strings.Map(func(r rune) rune {

@@ -94,6 +94,10 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 		return
 	}
 
+	if facts, ok := req.Message.(*apiv1.GetFactsRequest); ok && facts.NamedCases > 0 {
+		evaluatorLogKind = ReadOfFindings
+	}
+
 	subjectID := ""
 	switch message := req.Message.(type) {
 	case interface{ GetDecision() string }:

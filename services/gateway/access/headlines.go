@@ -26,6 +26,21 @@ func (r Reader) RedactEvaluatedDecisions(list *apiv1.ListEvaluatedDecisionsRespo
 	}
 }
 
+// RestrictFacts is like RestrictHeadlines.
+func RestrictFacts(reader *Reader, req *apiv1.GetFactsRequest) {
+	req.Period = reader.restrictStatisticsFilter(req.Period)
+}
+
+// RedactFacts treats each part as its own query does.
+func (r Reader) RedactFacts(facts *apiv1.Facts) {
+	if facts.Findings != nil {
+		r.RedactFindings(facts.Findings)
+	}
+	for _, department := range facts.Departments {
+		r.RedactEvaluatedDecisions(&apiv1.ListEvaluatedDecisionsResponse{Decisions: department.Decisions})
+	}
+}
+
 // withholdQuotes removes the single decisions and items from a first page, and the names from its visits.
 func withholdQuotes(page *apiv1.FirstPage) {
 	if page == nil {

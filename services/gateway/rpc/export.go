@@ -37,16 +37,14 @@ func (q Queries) ListHeadlines(
 	return ListHeadlines.Call(ctx, q.API, req)
 }
 
+func (q Queries) GetFacts(ctx context.Context, req *apiv1.GetFactsRequest) (*apiv1.Facts, error) {
+	return GetFacts.Call(ctx, q.API, req)
+}
+
 func (q Queries) ListEvaluatedDecisions(
 	ctx context.Context, req *apiv1.ListEvaluatedDecisionsRequest,
 ) (*apiv1.ListEvaluatedDecisionsResponse, error) {
 	return ListEvaluatedDecisions.Call(ctx, q.API, req)
-}
-
-func (q Queries) ListPersonRoles(
-	ctx context.Context, req *apiv1.ListPersonRolesRequest,
-) (*apiv1.ListPersonRolesResponse, error) {
-	return ListPersonRoles.Call(ctx, q.API, req)
 }
 
 func (q Queries) GetPeopleTable(ctx context.Context, req *apiv1.GetPeopleTableRequest) (*apiv1.PeopleTable, error) {

@@ -68,6 +68,7 @@ var (
 	// ListHeadlines returns a report's key figures. API tokens for statistics may call it.
 	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, aboutSides, allowStatisticsToken, asInMinutes).
 			restrictedBy(access.RestrictHeadlines)
+	GetFacts               = apiQuery(query.GetFacts, access.Reader.RedactFacts, aboutSides, asInMinutes).restrictedBy(access.RestrictFacts)
 	ListEvaluatedDecisions = apiQuery(query.ListEvaluatedDecisions, access.Reader.RedactEvaluatedDecisions, aboutSides, asInMinutes)
 	ListYears              = apiQuery(query.ListYears, noRedaction, aboutSides, asInMinutes)
 

@@ -22,10 +22,10 @@ import (
 // Queries lists the API queries that the commands for roles, reports and exports need.
 type Queries interface {
 	export.SummaryClient
-	export.PersonRolesClient
 	export.PeopleTableClient
 	GetInitiative(context.Context, *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error)
-	ListEvaluatedDecisions(context.Context, *apiv1.ListEvaluatedDecisionsRequest) (*apiv1.ListEvaluatedDecisionsResponse, error)
+	GetFacts(context.Context, *apiv1.GetFactsRequest) (*apiv1.Facts, error)
+	ListPersonRoles(context.Context, *apiv1.ListPersonRolesRequest) (*apiv1.ListPersonRolesResponse, error)
 	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
 	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
 }
@@ -94,10 +94,8 @@ func (q queries) ListHeadlines(
 	return sendQuery(ctx, q, query.ListHeadlines, apipath.HeadlineServiceListHeadlines, req)
 }
 
-func (q queries) ListEvaluatedDecisions(
-	ctx context.Context, req *apiv1.ListEvaluatedDecisionsRequest,
-) (*apiv1.ListEvaluatedDecisionsResponse, error) {
-	return sendQuery(ctx, q, query.ListEvaluatedDecisions, apipath.HeadlineServiceListEvaluatedDecisions, req)
+func (q queries) GetFacts(ctx context.Context, req *apiv1.GetFactsRequest) (*apiv1.Facts, error) {
+	return sendQuery(ctx, q, query.GetFacts, apipath.FactServiceGetFacts, req)
 }
 
 func (q queries) ListPersonRoles(

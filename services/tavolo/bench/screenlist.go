@@ -66,7 +66,7 @@ var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 	`report`, `export`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
 	`EvidenceService/(GetTable3|ListEvents|ListRevisions)`,
 	`figures\.txt`, `/audit`, `/territory`, `/table3`, `^/public/\{workspace\}/figures`,
-	`ListFindings`, `ListEvaluatedDecisions`, `ListHeadlines`, `ListPersonRoles`, `GetPeopleTable`, // they count all years of their period
+	`ListFindings`, `ListEvaluatedDecisions`, `ListHeadlines`, `GetFacts`, `ListPersonRoles`, `GetPeopleTable`, // they count all years of their period
 	`/erase\b`, `ListWordings`, // they offer every version of a group's texts
 }, "|"))
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/url"
 	"strings"
+	"time"
 
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
@@ -14,6 +15,7 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/report"
 	"tavolo/services/tavolo/terminal"
@@ -21,7 +23,7 @@ import (
 
 // SummaryPagePrinter prints the first page of the participation report as plain text.
 type SummaryPagePrinter struct {
-	Queries report.TerritoryQueries
+	Queries report.Queries
 	// WithoutServer omits the link to the whole report.
 	WithoutServer bool
 	Server        string
@@ -39,31 +41,26 @@ func (p SummaryPagePrinter) Print(ctx context.Context, w io.Writer) error {
 		return err
 	}
 
-	// Pin the remaining queries to the instant of this response. They need not wait for the read models to catch up.
-	p.Period.AsOf, p.Period.CaughtUp = overview.AsOf, false
+	input, path := p.input(), "/report"
+	hasOtherServers := len(overview.Received) > 0 || overview.ReceivedLeftOut > 0
+	input.Filter.Workspace = p.Workspace
+	if p.Workspace == "" && len(overview.Rows) == 1 && !hasOtherServers && len(p.Period.Regions) == 0 {
+		input.Filter.Workspace = overview.Rows[0].Key
+	}
+	if err := input.LoadOverview(ctx, p.Queries); err != nil {
+		return err
+	}
+	if input.Departments, err = p.departments(ctx); err != nil {
+		return err
+	}
 
 	var page doc.Document
-	path := "/report"
-	hasOtherServers := len(overview.Received) > 0 || overview.ReceivedLeftOut > 0
-	if p.Workspace != "" || len(overview.Rows) == 1 && !hasOtherServers && len(p.Period.Regions) == 0 {
-		input := report.Input{
-			From: p.From, To: p.To, Who: overview.Who, Rules: overview.Rules, AsOf: overview.AsOf, KnownAt: overview.KnownAt,
-			Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
-		}
-		workspace := p.Workspace
-		if workspace == "" {
-			workspace = overview.Rows[0].Key
-		}
-		path = "/w/" + url.PathEscape(workspace) + path
-		page, err = p.departmentPage(ctx, workspace, input)
+	locale := doc.Locale(terminal.Language())
+	if id := input.Filter.Workspace; id != "" {
+		input.Workspace = site.FindDepartment(&apiv1.ListWorkspacesResponse{Workspaces: input.Departments}, id)
+		page, path = report.DepartmentOverview(locale, input), "/w/"+url.PathEscape(id)+path
 	} else {
-		input := p.territoryInput()
-		if err = input.Load(ctx, p.Queries); err == nil {
-			page = report.TerritoryOverview(doc.Locale(terminal.Language()), input)
-		}
-	}
-	if err != nil {
-		return err
+		page = report.TerritoryOverview(locale, input)
 	}
 
 	if err := doc.Text(w, page); err != nil || p.WithoutServer {
@@ -75,39 +72,28 @@ func (p SummaryPagePrinter) Print(ctx context.Context, w io.Writer) error {
 	return err
 }
 
-func (p SummaryPagePrinter) departmentPage(
-	ctx context.Context, workspace string, input report.Input,
-) (page doc.Document, err error) {
-	period := p.Period
-	input.Filter.Workspace = workspace
-	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime())
-	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{AsOf: regionAsOf, KnownAt: period.KnownAt})
-	if err != nil {
-		return page, err
-	}
-
-	input.Workspace = &apiv1.WorkspaceView{Id: workspace, Name: workspace}
-	for _, view := range list.Workspaces {
-		if view.Id == workspace {
-			input.Workspace = view
-		}
-	}
-
-	return report.DepartmentOverview(ctx, doc.Locale(terminal.Language()), input, p.Queries)
+func (p SummaryPagePrinter) departments(ctx context.Context) ([]*apiv1.WorkspaceView, error) {
+	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+		OtherMachines: true, AsOf: export.PlacedAt(p.Period, time.Now()), KnownAt: p.Period.KnownAt,
+	})
+	return list.GetWorkspaces(), err
 }
 
-func (p SummaryPagePrinter) territoryInput() report.TerritoryInput {
-	return report.TerritoryInput{Name: territoryName(p.Period.Regions), Input: report.Input{
-		From: p.From, To: p.To, Who: cmp.Or(p.Period.Who, evidence.Strict),
+func (p SummaryPagePrinter) input() report.Input {
+	return report.Input{
+		Name: territoryName(p.Period.Regions), From: p.From, To: p.To, Who: cmp.Or(p.Period.Who, evidence.Strict),
 		Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
-	}}
+	}
 }
 
 // WriteTerritory writes the report of the selected territory in one of doc.Formats. version is that of the program.
-func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, format doc.Format, version string) error {
-	input := p.territoryInput()
+func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, format doc.Format, version string) (err error) {
+	input := p.input()
 	input.Version = version
-	if err := input.LoadReport(ctx, p.Queries); err != nil {
+	if err := input.LoadTerritoryReport(ctx, p.Queries); err != nil {
+		return err
+	}
+	if input.Departments, err = p.departments(ctx); err != nil {
 		return err
 	}
 

@@ -88,20 +88,6 @@ const (
 	EvidenceServiceGetSignals     = "/tavolo.api.v1.EvidenceService/GetSignals"
 )
 
-// The methods of FeedService.
-const (
-	FeedServiceCreateSubscription = "/tavolo.api.v1.FeedService/CreateSubscription"
-	FeedServiceListSubscriptions  = "/tavolo.api.v1.FeedService/ListSubscriptions"
-	FeedServiceRevokeSubscription = "/tavolo.api.v1.FeedService/RevokeSubscription"
-	FeedServiceAddWebhook         = "/tavolo.api.v1.FeedService/AddWebhook"
-	FeedServiceTestWebhook        = "/tavolo.api.v1.FeedService/TestWebhook"
-	FeedServiceEnableWebhook      = "/tavolo.api.v1.FeedService/EnableWebhook"
-	FeedServiceEndWebhook         = "/tavolo.api.v1.FeedService/EndWebhook"
-	FeedServiceListDeadLetters    = "/tavolo.api.v1.FeedService/ListDeadLetters"
-	FeedServiceReplayDeadLetters  = "/tavolo.api.v1.FeedService/ReplayDeadLetters"
-	FeedServiceListEntries        = "/tavolo.api.v1.FeedService/ListEntries"
-)
-
 // The methods of GroupService.
 const (
 	GroupServiceGetTitles             = "/tavolo.api.v1.GroupService/GetTitles"
@@ -123,6 +109,25 @@ const (
 	HeadlineServiceListEvaluatedDecisions = "/tavolo.api.v1.HeadlineService/ListEvaluatedDecisions"
 	HeadlineServiceListYears              = "/tavolo.api.v1.HeadlineService/ListYears"
 	HeadlineServiceAnswerCaution          = "/tavolo.api.v1.HeadlineService/AnswerCaution"
+)
+
+// The methods of FactService.
+const (
+	FactServiceGetFacts = "/tavolo.api.v1.FactService/GetFacts"
+)
+
+// The methods of FeedService.
+const (
+	FeedServiceCreateSubscription = "/tavolo.api.v1.FeedService/CreateSubscription"
+	FeedServiceListSubscriptions  = "/tavolo.api.v1.FeedService/ListSubscriptions"
+	FeedServiceRevokeSubscription = "/tavolo.api.v1.FeedService/RevokeSubscription"
+	FeedServiceAddWebhook         = "/tavolo.api.v1.FeedService/AddWebhook"
+	FeedServiceTestWebhook        = "/tavolo.api.v1.FeedService/TestWebhook"
+	FeedServiceEnableWebhook      = "/tavolo.api.v1.FeedService/EnableWebhook"
+	FeedServiceEndWebhook         = "/tavolo.api.v1.FeedService/EndWebhook"
+	FeedServiceListDeadLetters    = "/tavolo.api.v1.FeedService/ListDeadLetters"
+	FeedServiceReplayDeadLetters  = "/tavolo.api.v1.FeedService/ReplayDeadLetters"
+	FeedServiceListEntries        = "/tavolo.api.v1.FeedService/ListEntries"
 )
 
 // The methods of JointDocumentService.

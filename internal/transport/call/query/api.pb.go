@@ -79,6 +79,9 @@ var ListEvaluatedDecisions = declareRPC[*v1.ListEvaluatedDecisionsRequest, *v1.L
 // ListYears lists the calendar years in which decisions were taken.
 var ListYears = declareRPC[*v1.ListYearsRequest, *v1.ListYearsResponse]("ListYears")
 
+// GetFacts returns the counts, cautions, findings and latest decisions of some departments, all as of one instant.
+var GetFacts = declareRPC[*v1.GetFactsRequest, *v1.Facts]("GetFacts")
+
 // ListJointDocuments returns the joint documents of an initiative, or one of them with its passages.
 var ListJointDocuments = declareRPC[*v1.ListJointDocumentsRequest, *v1.ListJointDocumentsResponse]("ListJointDocuments")
 

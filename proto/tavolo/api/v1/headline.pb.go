@@ -878,8 +878,10 @@ type Caution struct {
 	FollowedGroup bool `protobuf:"varint,1610,opt,name=followed_group,json=followedGroup,proto3" json:"followed_group,omitempty"`
 	// Only with for_publication: number of decisions that were taken out of `decisions`.
 	DecisionsWithheld uint32 `protobuf:"varint,1730,opt,name=decisions_withheld,json=decisionsWithheld,proto3" json:"decisions_withheld,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Only in Facts: the caution is about these years, and the requested period does not have it.
+	Years         *YearSpan `protobuf:"bytes,12,opt,name=years,proto3" json:"years,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Caution) Reset() {
@@ -968,6 +970,68 @@ func (x *Caution) GetDecisionsWithheld() uint32 {
 	return 0
 }
 
+func (x *Caution) GetYears() *YearSpan {
+	if x != nil {
+		return x.Years
+	}
+	return nil
+}
+
+// YearSpan is some whole Italian calendar years. Without either year, it is the whole record.
+type YearSpan struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The first year.
+	First uint32 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	// The last year.
+	Last          uint32 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *YearSpan) Reset() {
+	*x = YearSpan{}
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *YearSpan) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*YearSpan) ProtoMessage() {}
+
+func (x *YearSpan) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use YearSpan.ProtoReflect.Descriptor instead.
+func (*YearSpan) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *YearSpan) GetFirst() uint32 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *YearSpan) GetLast() uint32 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
+}
+
 // VoteRow is what cautions use of one closed vote. It says nothing about a ballot.
 type VoteRow struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1007,7 +1071,7 @@ type VoteRow struct {
 
 func (x *VoteRow) Reset() {
 	*x = VoteRow{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1019,7 +1083,7 @@ func (x *VoteRow) String() string {
 func (*VoteRow) ProtoMessage() {}
 
 func (x *VoteRow) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1032,7 +1096,7 @@ func (x *VoteRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoteRow.ProtoReflect.Descriptor instead.
 func (*VoteRow) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *VoteRow) GetDecision() string {
@@ -1148,7 +1212,7 @@ type ProposalRow struct {
 
 func (x *ProposalRow) Reset() {
 	*x = ProposalRow{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1160,7 +1224,7 @@ func (x *ProposalRow) String() string {
 func (*ProposalRow) ProtoMessage() {}
 
 func (x *ProposalRow) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1173,7 +1237,7 @@ func (x *ProposalRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalRow.ProtoReflect.Descriptor instead.
 func (*ProposalRow) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ProposalRow) GetItem() string {
@@ -1210,7 +1274,7 @@ type PublicMeetingsRequest struct {
 
 func (x *PublicMeetingsRequest) Reset() {
 	*x = PublicMeetingsRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1222,7 +1286,7 @@ func (x *PublicMeetingsRequest) String() string {
 func (*PublicMeetingsRequest) ProtoMessage() {}
 
 func (x *PublicMeetingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1235,7 +1299,7 @@ func (x *PublicMeetingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeetingsRequest.ProtoReflect.Descriptor instead.
 func (*PublicMeetingsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *PublicMeetingsRequest) GetWorkspace() string {
@@ -1263,7 +1327,7 @@ type PublicMeetingsResponse struct {
 
 func (x *PublicMeetingsResponse) Reset() {
 	*x = PublicMeetingsResponse{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1275,7 +1339,7 @@ func (x *PublicMeetingsResponse) String() string {
 func (*PublicMeetingsResponse) ProtoMessage() {}
 
 func (x *PublicMeetingsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1288,7 +1352,7 @@ func (x *PublicMeetingsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeetingsResponse.ProtoReflect.Descriptor instead.
 func (*PublicMeetingsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PublicMeetingsResponse) GetMeetings() []*PublicMeeting {
@@ -1321,7 +1385,7 @@ type PublicMeeting struct {
 
 func (x *PublicMeeting) Reset() {
 	*x = PublicMeeting{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1333,7 +1397,7 @@ func (x *PublicMeeting) String() string {
 func (*PublicMeeting) ProtoMessage() {}
 
 func (x *PublicMeeting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1346,7 +1410,7 @@ func (x *PublicMeeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeeting.ProtoReflect.Descriptor instead.
 func (*PublicMeeting) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PublicMeeting) GetSession() string {
@@ -1427,7 +1491,7 @@ type PublicDecisionsRequest struct {
 
 func (x *PublicDecisionsRequest) Reset() {
 	*x = PublicDecisionsRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1439,7 +1503,7 @@ func (x *PublicDecisionsRequest) String() string {
 func (*PublicDecisionsRequest) ProtoMessage() {}
 
 func (x *PublicDecisionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1452,7 +1516,7 @@ func (x *PublicDecisionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicDecisionsRequest.ProtoReflect.Descriptor instead.
 func (*PublicDecisionsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PublicDecisionsRequest) GetWorkspace() string {
@@ -1608,7 +1672,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x12confirmed_by_users\x18\x01 \x01(\rR\x10confirmedByUsers\x12.\n" +
 	"\x13in_approved_minutes\x18\x02 \x01(\rR\x11inApprovedMinutes\x12-\n" +
 	"\x13on_note_takers_word\x18\x03 \x01(\rR\x10onNoteTakersWord\x12)\n" +
-	"\x10answers_withheld\x18\x04 \x01(\bR\x0fanswersWithheld\"\x84\x04\n" +
+	"\x10answers_withheld\x18\x04 \x01(\bR\x0fanswersWithheld\"\xb3\x04\n" +
 	"\aCaution\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12/\n" +
 	"\x05share\x18\x03 \x01(\v2\x19.tavolo.api.v1.TableShareR\x05share\x12\x1c\n" +
@@ -1619,11 +1683,15 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"answeredAt\x12@\n" +
 	"\bwordings\x18\v \x03(\v2$.tavolo.api.v1.Caution.WordingsEntryR\bwordings\x12&\n" +
 	"\x0efollowed_group\x18\xca\f \x01(\bR\rfollowedGroup\x12.\n" +
-	"\x12decisions_withheld\x18\xc2\r \x01(\rR\x11decisionsWithheld\x1a;\n" +
+	"\x12decisions_withheld\x18\xc2\r \x01(\rR\x11decisionsWithheld\x12-\n" +
+	"\x05years\x18\f \x01(\v2\x17.tavolo.api.v1.YearSpanR\x05years\x1a;\n" +
 	"\rWordingsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\x04\x10\x05J\x04\b\x05\x10\x06J\x04\b\x06\x10\aJ\x04\b\b\x10\tJ\x06\b\xa5\x01\x10\xa6\x01J\x06\b\xa6\x01\x10\xa7\x01R\asubjectR\x06othersR\x04roleR\n" +
-	"initiativeR\x05itemsR\x04stepR\finconclusive\"\xef\x03\n" +
+	"initiativeR\x05itemsR\x04stepR\finconclusive\"4\n" +
+	"\bYearSpan\x12\x14\n" +
+	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\rR\x04last\"\xef\x03\n" +
 	"\aVoteRow\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x127\n" +
@@ -1693,7 +1761,7 @@ func file_tavolo_api_v1_headline_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_headline_proto_rawDescData
 }
 
-var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(*ListHeadlinesRequest)(nil),           // 0: tavolo.api.v1.ListHeadlinesRequest
 	(*ListHeadlinesResponse)(nil),          // 1: tavolo.api.v1.ListHeadlinesResponse
@@ -1703,90 +1771,92 @@ var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(*Basis)(nil),                          // 5: tavolo.api.v1.Basis
 	(*Vouching)(nil),                       // 6: tavolo.api.v1.Vouching
 	(*Caution)(nil),                        // 7: tavolo.api.v1.Caution
-	(*VoteRow)(nil),                        // 8: tavolo.api.v1.VoteRow
-	(*ProposalRow)(nil),                    // 9: tavolo.api.v1.ProposalRow
-	(*PublicMeetingsRequest)(nil),          // 10: tavolo.api.v1.PublicMeetingsRequest
-	(*PublicMeetingsResponse)(nil),         // 11: tavolo.api.v1.PublicMeetingsResponse
-	(*PublicMeeting)(nil),                  // 12: tavolo.api.v1.PublicMeeting
-	(*PublicDecisionsRequest)(nil),         // 13: tavolo.api.v1.PublicDecisionsRequest
-	nil,                                    // 14: tavolo.api.v1.Headline.GroupsEntry
-	nil,                                    // 15: tavolo.api.v1.Caution.WordingsEntry
-	(*EvidencePeriod)(nil),                 // 16: tavolo.api.v1.EvidencePeriod
-	(v1.Scope)(0),                          // 17: tavolo.event.v1.Scope
-	(v1.Area)(0),                           // 18: tavolo.event.v1.Area
-	(v1.Stage)(0),                          // 19: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),                    // 20: tavolo.event.v1.SessionKind
-	(v1.Matter)(0),                         // 21: tavolo.event.v1.Matter
-	(*YearsWanted)(nil),                    // 22: tavolo.api.v1.YearsWanted
-	(*timestamppb.Timestamp)(nil),          // 23: google.protobuf.Timestamp
-	(*ReceivedDepartment)(nil),             // 24: tavolo.api.v1.ReceivedDepartment
-	(*YearCounts)(nil),                     // 25: tavolo.api.v1.YearCounts
-	(*BallotSpan)(nil),                     // 26: tavolo.api.v1.BallotSpan
-	(*Path)(nil),                           // 27: tavolo.api.v1.Path
-	(*FirstPage)(nil),                      // 28: tavolo.api.v1.FirstPage
-	(*Quote)(nil),                          // 29: tavolo.api.v1.Quote
-	(*TableShare)(nil),                     // 30: tavolo.api.v1.TableShare
-	(Origin)(0),                            // 31: tavolo.api.v1.Origin
-	(*ListPage)(nil),                       // 32: tavolo.api.v1.ListPage
-	(*ListEvaluatedDecisionsRequest)(nil),  // 33: tavolo.api.v1.ListEvaluatedDecisionsRequest
-	(*ListYearsRequest)(nil),               // 34: tavolo.api.v1.ListYearsRequest
-	(*v11.AnswerCaution)(nil),              // 35: tavolo.command.v1.AnswerCaution
-	(*ListEvaluatedDecisionsResponse)(nil), // 36: tavolo.api.v1.ListEvaluatedDecisionsResponse
-	(*ListYearsResponse)(nil),              // 37: tavolo.api.v1.ListYearsResponse
-	(*v11.Receipt)(nil),                    // 38: tavolo.command.v1.Receipt
+	(*YearSpan)(nil),                       // 8: tavolo.api.v1.YearSpan
+	(*VoteRow)(nil),                        // 9: tavolo.api.v1.VoteRow
+	(*ProposalRow)(nil),                    // 10: tavolo.api.v1.ProposalRow
+	(*PublicMeetingsRequest)(nil),          // 11: tavolo.api.v1.PublicMeetingsRequest
+	(*PublicMeetingsResponse)(nil),         // 12: tavolo.api.v1.PublicMeetingsResponse
+	(*PublicMeeting)(nil),                  // 13: tavolo.api.v1.PublicMeeting
+	(*PublicDecisionsRequest)(nil),         // 14: tavolo.api.v1.PublicDecisionsRequest
+	nil,                                    // 15: tavolo.api.v1.Headline.GroupsEntry
+	nil,                                    // 16: tavolo.api.v1.Caution.WordingsEntry
+	(*EvidencePeriod)(nil),                 // 17: tavolo.api.v1.EvidencePeriod
+	(v1.Scope)(0),                          // 18: tavolo.event.v1.Scope
+	(v1.Area)(0),                           // 19: tavolo.event.v1.Area
+	(v1.Stage)(0),                          // 20: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),                    // 21: tavolo.event.v1.SessionKind
+	(v1.Matter)(0),                         // 22: tavolo.event.v1.Matter
+	(*YearsWanted)(nil),                    // 23: tavolo.api.v1.YearsWanted
+	(*timestamppb.Timestamp)(nil),          // 24: google.protobuf.Timestamp
+	(*ReceivedDepartment)(nil),             // 25: tavolo.api.v1.ReceivedDepartment
+	(*YearCounts)(nil),                     // 26: tavolo.api.v1.YearCounts
+	(*BallotSpan)(nil),                     // 27: tavolo.api.v1.BallotSpan
+	(*Path)(nil),                           // 28: tavolo.api.v1.Path
+	(*FirstPage)(nil),                      // 29: tavolo.api.v1.FirstPage
+	(*Quote)(nil),                          // 30: tavolo.api.v1.Quote
+	(*TableShare)(nil),                     // 31: tavolo.api.v1.TableShare
+	(Origin)(0),                            // 32: tavolo.api.v1.Origin
+	(*ListPage)(nil),                       // 33: tavolo.api.v1.ListPage
+	(*ListEvaluatedDecisionsRequest)(nil),  // 34: tavolo.api.v1.ListEvaluatedDecisionsRequest
+	(*ListYearsRequest)(nil),               // 35: tavolo.api.v1.ListYearsRequest
+	(*v11.AnswerCaution)(nil),              // 36: tavolo.command.v1.AnswerCaution
+	(*ListEvaluatedDecisionsResponse)(nil), // 37: tavolo.api.v1.ListEvaluatedDecisionsResponse
+	(*ListYearsResponse)(nil),              // 38: tavolo.api.v1.ListYearsResponse
+	(*v11.Receipt)(nil),                    // 39: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
-	16, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	17, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
-	18, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
-	19, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
-	20, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	21, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
-	22, // 6: tavolo.api.v1.ListHeadlinesRequest.years:type_name -> tavolo.api.v1.YearsWanted
-	23, // 7: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
-	23, // 8: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
+	17, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	18, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
+	19, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
+	20, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
+	21, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	22, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
+	23, // 6: tavolo.api.v1.ListHeadlinesRequest.years:type_name -> tavolo.api.v1.YearsWanted
+	24, // 7: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
+	24, // 8: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
 	2,  // 9: tavolo.api.v1.ListHeadlinesResponse.headlines:type_name -> tavolo.api.v1.Headline
 	5,  // 10: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
-	24, // 11: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
-	25, // 12: tavolo.api.v1.ListHeadlinesResponse.years:type_name -> tavolo.api.v1.YearCounts
+	25, // 11: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
+	26, // 12: tavolo.api.v1.ListHeadlinesResponse.years:type_name -> tavolo.api.v1.YearCounts
 	5,  // 13: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
 	7,  // 14: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
-	26, // 15: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
-	14, // 16: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
-	8,  // 17: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
-	9,  // 18: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
-	27, // 19: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
-	28, // 20: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
-	29, // 21: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
+	27, // 15: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
+	15, // 16: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
+	9,  // 17: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
+	10, // 18: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
+	28, // 19: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
+	29, // 20: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
+	30, // 21: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
 	3,  // 22: tavolo.api.v1.Headline.attendance:type_name -> tavolo.api.v1.MeetingAttendance
 	4,  // 23: tavolo.api.v1.MeetingAttendance.users:type_name -> tavolo.api.v1.UsersAttendance
 	6,  // 24: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
-	30, // 25: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
-	23, // 26: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
-	15, // 27: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
-	23, // 28: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
-	31, // 29: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
-	23, // 30: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
-	21, // 31: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
-	23, // 32: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
-	12, // 33: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
-	23, // 34: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
-	32, // 35: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
-	18, // 36: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
-	5,  // 37: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
-	0,  // 38: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
-	33, // 39: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
-	34, // 40: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
-	35, // 41: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
-	1,  // 42: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
-	36, // 43: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
-	37, // 44: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
-	38, // 45: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
-	42, // [42:46] is the sub-list for method output_type
-	38, // [38:42] is the sub-list for method input_type
-	38, // [38:38] is the sub-list for extension type_name
-	38, // [38:38] is the sub-list for extension extendee
-	0,  // [0:38] is the sub-list for field type_name
+	31, // 25: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
+	24, // 26: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
+	16, // 27: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
+	8,  // 28: tavolo.api.v1.Caution.years:type_name -> tavolo.api.v1.YearSpan
+	24, // 29: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
+	32, // 30: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
+	24, // 31: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
+	22, // 32: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
+	24, // 33: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
+	13, // 34: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
+	24, // 35: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
+	33, // 36: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
+	19, // 37: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	5,  // 38: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
+	0,  // 39: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
+	34, // 40: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
+	35, // 41: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
+	36, // 42: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
+	1,  // 43: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
+	37, // 44: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
+	38, // 45: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
+	39, // 46: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
+	43, // [43:47] is the sub-list for method output_type
+	39, // [39:43] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_headline_proto_init() }
@@ -1802,14 +1872,14 @@ func file_tavolo_api_v1_headline_proto_init() {
 	file_tavolo_api_v1_path_proto_init()
 	file_tavolo_api_v1_roles_proto_init()
 	file_tavolo_api_v1_headline_proto_msgTypes[5].OneofWrappers = []any{}
-	file_tavolo_api_v1_headline_proto_msgTypes[8].OneofWrappers = []any{}
+	file_tavolo_api_v1_headline_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_headline_proto_rawDesc), len(file_tavolo_api_v1_headline_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   16,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -233,7 +233,7 @@ type MarkRow struct {
 	NotAsked bool `protobuf:"varint,5,opt,name=not_asked,json=notAsked,proto3" json:"not_asked,omitempty"`
 	// One cell for each column, in the same order.
 	Cells []*MarkCell `protobuf:"bytes,6,rep,name=cells,proto3" json:"cells,omitempty"`
-	// When the latest of the attended meetings began. Unset: the person attended none.
+	// When the latest meeting that the person attended began, even if that was before the period. Unset: there is none.
 	LastAttended  *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=last_attended,json=lastAttended,proto3" json:"last_attended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -387,7 +387,11 @@ type RoleMark struct {
 	// The person had sent their apologies. Only in a participant's own year.
 	Excused bool `protobuf:"varint,5,opt,name=excused,proto3" json:"excused,omitempty"`
 	// As in Judgement. 0 if the role is none, or empty.
-	Rule          uint32 `protobuf:"varint,6,opt,name=rule,proto3" json:"rule,omitempty"`
+	Rule uint32 `protobuf:"varint,6,opt,name=rule,proto3" json:"rule,omitempty"`
+	// Code of the person's side at the decision. Empty in a participant's own year.
+	Side string `protobuf:"bytes,7,opt,name=side,proto3" json:"side,omitempty"`
+	// The department employed the person then. Never in a participant's own year.
+	Employed      bool `protobuf:"varint,8,opt,name=employed,proto3" json:"employed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -462,6 +466,20 @@ func (x *RoleMark) GetRule() uint32 {
 		return x.Rule
 	}
 	return 0
+}
+
+func (x *RoleMark) GetSide() string {
+	if x != nil {
+		return x.Side
+	}
+	return ""
+}
+
+func (x *RoleMark) GetEmployed() bool {
+	if x != nil {
+		return x.Employed
+	}
+	return false
 }
 
 // MarkCount counts the marks of one kind.
@@ -549,14 +567,16 @@ const file_tavolo_api_v1_marks_proto_rawDesc = "" +
 	"\rlast_attended\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\flastAttended\"k\n" +
 	"\bMarkCell\x12-\n" +
 	"\x05marks\x18\x01 \x03(\v2\x17.tavolo.api.v1.RoleMarkR\x05marks\x120\n" +
-	"\x06counts\x18\x02 \x03(\v2\x18.tavolo.api.v1.MarkCountR\x06counts\"\x94\x01\n" +
+	"\x06counts\x18\x02 \x03(\v2\x18.tavolo.api.v1.MarkCountR\x06counts\"\xc4\x01\n" +
 	"\bRoleMark\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x1a\n" +
 	"\bproposed\x18\x04 \x01(\bR\bproposed\x12\x18\n" +
 	"\aexcused\x18\x05 \x01(\bR\aexcused\x12\x12\n" +
-	"\x04rule\x18\x06 \x01(\rR\x04rule\"=\n" +
+	"\x04rule\x18\x06 \x01(\rR\x04rule\x12\x12\n" +
+	"\x04side\x18\a \x01(\tR\x04side\x12\x1a\n" +
+	"\bemployed\x18\b \x01(\bR\bemployed\"=\n" +
 	"\tMarkCount\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
 	"\tdecisions\x18\x02 \x01(\rR\tdecisionsB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"

@@ -39,7 +39,7 @@ const digitSpace, narrowSpace = "\u2007", "\u202f"
 // signCharacters are padded to about the same width.
 var signCharacters = map[followup.Sign]string{
 	followup.SignDone: "✓", followup.SignInPart: "½", followup.SignWaiting: "…", followup.SignStopped: "✕",
-	followup.SignOverdue: narrowSpace + "!" + narrowSpace, followup.NoSign: digitSpace + narrowSpace,
+	followup.SignOverdue: narrowSpace + "!" + narrowSpace, followup.SignDropped: "Ø", followup.NoSign: digitSpace + narrowSpace,
 }
 
 // The width of a whole bar, in digits.

@@ -49,25 +49,29 @@ func (r report) departmentAnnex() []doc.Block {
 		if matter != eventv1.Matter_MATTER_UNSPECIFIED {
 			title = r.words().Title(matter)
 		}
-		table := r.annexTable(byMatter[matter], r.rowAddress, true)
+		table := r.annexTable(byMatter[matter], true)
 		blocks = append(blocks, doc.NewSection("decisions-"+doc.Itoa(int(matter)), doc.Plain(title), table))
 	}
 	return []doc.Block{r.Section("decisions", "page/report-annex", blocks...)}
 }
 
-// territoryAnnex is empty if loadPlans loaded nothing, or if no department decided on plans.
-func (r territoryReport) territoryAnnex(departments []firstpagetext.Department) []doc.Block {
+// territoryAnnex is empty if the departments are listed by region, or if none decided on plans.
+func (r report) territoryAnnex(departments []firstpagetext.Department) []doc.Block {
+	if len(r.regions(departments)) > 1 {
+		return nil
+	}
+
 	var sections []doc.Block
 	for i, d := range departments {
 		rows := d.Page().GetRows()
-		if r.input.plans == nil || len(rows) == 0 || rows[0].Decisions == 0 {
+		if len(rows) == 0 || rows[0].Decisions == 0 {
 			continue
 		}
 
-		listed := slices.DeleteFunc(slices.Clone(r.input.plans[d.ID]), func(evaluated *apiv1.EvaluatedDecision) bool {
+		listed := slices.DeleteFunc(slices.Clone(r.input.factsOf(d.ID).GetDecisions()), func(evaluated *apiv1.EvaluatedDecision) bool {
 			return !overview.MayBeQuoted(evaluated, rows[0])
 		})
-		blocks := append(r.withheldRolesNote(listed), r.annexTable(listed, r.planAddress, false))
+		blocks := append(r.withheldRolesNote(listed), r.annexTable(listed, false))
 		if len(listed) == 0 {
 			blocks = r.plans(d)
 		} else if len(listed) < int(rows[0].Decisions) {
@@ -82,7 +86,7 @@ func (r territoryReport) territoryAnnex(departments []firstpagetext.Department) 
 	return []doc.Block{r.Section("plans", "page/report-annex-plans", sections...)}
 }
 
-func (r report) annexTable(listed []*apiv1.EvaluatedDecision, address func(*apiv1.DecisionRoles) string, explainsRoles bool) doc.Block {
+func (r report) annexTable(listed []*apiv1.EvaluatedDecision, explainsRoles bool) doc.Block {
 	table := r.Table("page/report-decisions", "page/decision", "page/marks-outcome", "page/group-users-role")
 	table.Class, table.Widths = "annex", []int{46, 35, 19}
 	if explainsRoles {
@@ -97,7 +101,7 @@ func (r report) annexTable(listed []*apiv1.EvaluatedDecision, address func(*apiv
 		if explainsRoles {
 			role = stacked(role, quiet(row.Reason))
 		}
-		table.AddRow(stacked(doc.Line{{Text: row.Wording, Href: address(evaluated.Decision)}}, quiet(about)),
+		table.AddRow(stacked(doc.Line{{Text: row.Wording, Href: row.Href}}, quiet(about)),
 			r.outcomeCell(evaluated, row, explainsRoles), role)
 	}
 	return doc.Block{Table: table}
@@ -109,7 +113,7 @@ func (r report) outcomeCell(evaluated *apiv1.EvaluatedDecision, row decisionRow,
 
 	var progress, decider, followed string
 	if d.Summary.GetRequest() != nil {
-		progress = outcometext.ProgressInReport(string(r.Locale), d.Summary, r.input.AsOf.AsTime())
+		progress = outcometext.ProgressInReport(string(r.Locale), d.Summary, r.input.asOf().AsTime())
 	}
 	if !explainsRole {
 		decider = r.figures().ByManagement(d)

@@ -27,14 +27,14 @@ func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error
 	if err != nil {
 		return site.FormPage{}, err
 	}
-	r := newReport(s)
-	if err := r.input.loadHeadlines(request, headlinesRequest(s.Filter)); err != nil {
+	r, err := loadReport(s, &apiv1.GetFactsRequest{})
+	if err != nil {
 		return site.FormPage{}, err
 	}
 
 	var caution *apiv1.Caution
-	for _, candidate := range r.headline().GetCautions() {
-		if candidate.Code == s.URL.Query().Get("caution") {
+	for _, candidate := range r.input.ownFacts().GetCautions() {
+		if candidate.Years == nil && candidate.Code == s.URL.Query().Get("caution") {
 			caution = candidate
 		}
 	}

@@ -1,235 +1,114 @@
 package report
 
 import (
-	"cmp"
-	"maps"
-	"math"
-	"slices"
+	"strings"
 
-	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file makes one list of a department's cautions and findings.
+// This file words a caution. The views choose which ones a department has (docs/rules/figures.md, "Cautions").
 
-// cautionsParameter unfolds the list in the tab Decisions, with the latest cases of each entry or with all.
-const cautionsParameter, openCautions, allCases = "cautions", "open", "all"
+func (r report) cautionName(caution *apiv1.Caution) string {
+	return r.textWriter().CautionName(caution.Code) + "."
+}
 
-func (in *Input) maxCases() int {
-	if in.hasWholeLists {
-		return math.MaxInt32
+// cautionEntry begins an entry in a department's list.
+func (r report) cautionEntry(caution *apiv1.Caution) doc.Line {
+	switch {
+	case caution.Years != nil:
+		return doc.Strong(r.Say("page/years-cautions", "period", r.periodOf(caution), "list", r.cautionName(caution)))
+	case r.input.isReport() && evidence.CautionCode(caution.Code) == evidence.FewUsers:
+		// "Only one, or at most 15%" would give away the count that a report prints as "fewer than 5 of 11".
+		return doc.Strong(r.cautionName(caution))
 	}
-	return 3
+	return doc.Strong(r.cautionName(caution)).Add(" " + r.textWriter().DescribeWarning(caution))
 }
 
-// sameAsFinding has the finding whose cases a caution sums up, so that the list says it once.
-var sameAsFinding = map[string]evidence.Code{
-	"unrecorded": evidence.UnloggedDecision, "side_changed": evidence.SideChanged,
-}
-
-type cautionLinks struct {
-	allCases  string
-	mayAnswer bool
-}
-
-// cases are the decisions or items behind an entry. total also counts those that were not loaded, but not those that a
-// report withholds.
-type cases struct {
-	named           []doc.Piece
-	total, withheld int
-}
-
-// cautionList has an entry for each caution or kind of finding, and paragraphs on single cases.
-type cautionList struct {
-	entries []doc.Line
-	details []doc.Block
-}
-
-func (l cautionList) blocks() []doc.Block {
-	if len(l.entries) == 0 {
-		return l.details
-	}
-	return append([]doc.Block{doc.Bullets(l.entries)}, l.details...)
-}
-
-func (r report) cautions(links cautionLinks) doc.Collapsible {
-	return r.cautionsFold(r.listCautions(links))
-}
-
-func (r report) listCautions(links cautionLinks) cautionList {
-	headline, writer := r.headline(), r.textWriter()
-	byFinding := r.casesByFinding()
-
-	var lines []doc.Line
-	for _, caution := range cautiontext.Shown(headline) {
-		behind, finding := r.casesOf(caution), sameAsFinding[caution.Code]
-		if behind.total+behind.withheld == 0 {
-			behind = byFinding[finding]
-		}
-		delete(byFinding, finding)
-
-		line := doc.Strong(writer.CautionName(caution.Code) + ".")
-		if !r.hidesCounts(caution) {
-			line = line.Add(" " + writer.DescribeWarning(caution))
-		}
-		lines = append(lines, slices.Concat(line, r.caseLinks(behind, links), r.answer(caution, links)))
+// cautionFact is safe to publish, whoever reads it: see cautionEntry, and "Bands" in docs/rules/readers.md.
+func (r report) cautionFact(caution *apiv1.Caution) (fact string) {
+	switch writer, code := r.textWriter(), evidence.CautionCode(caution.Code); {
+	case code == evidence.Outvoted, code == evidence.Abstained:
+		fact = writer.DescribeWarning(&apiv1.Caution{Code: caution.Code})
+	case code == evidence.FewUsers, caution.Share == nil:
+		fact = r.cautionName(caution)
+	default:
+		fact = writer.DescribeWarning(caution)
 	}
 
-	for _, code := range evidence.Codes {
-		if behind, isFound := byFinding[code]; isFound && cautiontext.ShowsFinding(code) {
-			lines = append(lines, append(r.Plain("finding/"+string(code)), r.caseLinks(behind, links)...))
-		}
+	if caution.Years != nil {
+		fact = r.Say("page/caution-of-years", "text", strings.TrimSuffix(fact, "."), "period", r.periodOf(caution))
 	}
-	return cautionList{lines, slices.Concat(r.replacements(), r.changedOutcomes(), r.erasures())}
-}
-
-// hidesCounts reports whether a caution has only its name. "Only one, or at most 15%" would give away the count that
-// a report prints as "fewer than 5 of 11".
-func (r report) hidesCounts(caution *apiv1.Caution) bool {
-	return r.input.isReport() && evidence.CautionCode(caution.Code) == evidence.FewUsers
-}
-
-// cautionsFold never says that there are no cautions, because most need more cases than a small group has.
-func (r report) cautionsFold(list cautionList) doc.Collapsible {
-	title, closing := r.Say("page/cautions-n", "n", len(list.entries)), r.Note("page/cautions-what")
-	if len(list.entries) == 0 {
-		title, closing = r.Say("page/cautions"), r.Note("page/cautions-none-found")
-	}
-	return doc.Collapsible{Title: title, Blocks: append(list.blocks(), closing)}
-}
-
-func (r report) erasures() []doc.Block {
-	if n := r.input.findings.GetWordingErasures(); n > 0 {
-		return []doc.Block{r.Paragraph("page/report-erasures", "n", n)}
-	}
-	return nil
-}
-
-func (r report) decisionLink(id, wording string) doc.Piece {
-	return doc.Piece{Text: r.quote(wording), Href: addresses{r.input.links}.Decision(id)}
-}
-
-func (r report) casesOf(caution *apiv1.Caution) cases {
-	behind := cases{total: len(caution.Decisions), withheld: int(caution.DecisionsWithheld)}
-	for _, id := range caution.Decisions {
-		behind.named = append(behind.named, r.decisionLink(id, caution.Wordings[id]))
-	}
-	return behind
-}
-
-func (r report) casesByFinding() map[evidence.Code]cases {
-	byCode := map[evidence.Code]cases{}
-	for _, count := range r.input.findings.GetCounts() {
-		byCode[evidence.Code(count.Code)] = cases{total: int(count.N - count.Withheld), withheld: int(count.Withheld)}
-	}
-
-	for _, finding := range slices.Backward(r.input.findings.GetFindings()) {
-		behind := byCode[evidence.Code(finding.Code)]
-		behind.named = append(behind.named, r.findingLink(finding))
-		behind.total = max(behind.total, len(behind.named))
-		byCode[evidence.Code(finding.Code)] = behind
-	}
-
-	// A count alone gives no entry, because a filter may have removed its findings.
-	maps.DeleteFunc(byCode, func(_ evidence.Code, behind cases) bool { return len(behind.named)+behind.withheld == 0 })
-	return byCode
-}
-
-// findingPages has the page of a group that shows a finding without a decision.
-var findingPages = map[evidence.Code]string{
-	evidence.UnloggedDecision: "/unlogged", evidence.ReplyMissing: questionnairesPage,
-	evidence.AttendanceCorrected: string(doc.MeetingsTab),
-}
-
-func (r report) findingLink(finding *apiv1.FindingView) doc.Piece {
-	link := doc.Piece{
-		Text: typed.Isolate(r.groupTitle(finding.Initiative)) + ", " + r.ShortDate(finding.At),
-		Href: doc.InitiativeAddress(r.input.links.Workspace, finding.Initiative, findingPages[evidence.Code(finding.Code)]),
-	}
-	if finding.ScopeBefore != finding.ScopeAfter {
-		link.Text += ": " + cmp.Or(r.Label(finding.ScopeBefore), "–") + " → " + cmp.Or(r.Label(finding.ScopeAfter), "–")
-	}
-
-	if n := len(finding.Decisions); n > 0 {
-		latest := finding.Decisions[n-1]
-		link.Href = addresses{r.input.links}.Decision(latest)
-		if wording := finding.Questions[latest]; wording != "" { // a cancelled vote has none
-			link.Text = r.quote(wording)
-		}
-	}
-	return link
-}
-
-func (r report) caseLinks(behind cases, links cautionLinks) (line doc.Line) {
-	named := behind.named[:min(len(behind.named), r.input.maxCases())]
-	line = joinLinks(named)
-	if more := behind.total - len(named); more > 0 {
-		line = line.Add(" ", doc.Piece{Text: r.Say("page/cautions-more", "n", more), Href: links.allCases})
-	}
-	if len(named) < behind.total || len(named) > 0 && behind.withheld > 0 {
-		line = line.Add(".")
-	}
-	if behind.withheld > 0 {
-		line = line.Add(" " + r.Say("page/report-cases-withheld", "n", behind.withheld))
-	}
-	return line
-}
-
-func (r report) answer(caution *apiv1.Caution, links cautionLinks) (line doc.Line) {
 	if caution.AnsweredAt != nil {
-		line = line.Add(" ", doc.Strong(r.Say("page/caution-answer", "day", r.Date(caution.AnsweredAt)))...)
-		line = line.Add(" ", doc.UserText(caution.Answer)...)
+		fact = sentences(fact, r.Say("page/caution-is-answered", "day", r.Date(caution.AnsweredAt)))
 	}
-	if links.mayAnswer {
-		form := r.input.links.With("caution", caution.Code).Page(answerPage)
-		line = line.Add(" ", r.Link("page/caution-do-answer", form))
-	}
-	return line
+	return fact
 }
 
-// replacements says who replaced the rule or the votes of a closed decision, why, and what that did to the role.
-func (r report) replacements() (blocks []doc.Block) {
-	for _, finding := range r.input.findings.GetFindings() {
-		change := finding.Replacement
-		if change == nil || len(finding.Decisions) == 0 {
-			continue
-		}
-
-		author := r.Say("page/report-replaced-operator")
-		switch {
-		case change.By > 0:
-			author = r.Say("page/report-replaced-person", "n", change.By)
-		case change.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
-			author = r.Say("page/report-replaced-import")
-		}
-		reason := r.Say("page/report-replaced-why", "reason", cmp.Or(change.Reason, r.Say("page/inquiry-gone")))
-		if change.WithoutReason {
-			reason = r.Say("page/report-replaced-no-reason")
-		}
-
-		effect := r.Say("page/report-replaced-withheld")
-		for _, roles := range change.Roles {
-			if roles.Who == r.input.Who {
-				effect = r.Say("page/report-replaced-role", "before", r.MarkWord(roles.Before), "after", r.MarkWord(roles.After))
-			}
-		}
-		blocks = append(blocks, r.Paragraph("page/report-replaced", "question", finding.Questions[finding.Decisions[0]],
-			"effect", effect, "when", r.Moment(change.RecordedAt), "by", author, "reason", reason))
+// cautionsCell names a department's cautions in a territory's table, with a line for each period.
+func (r report) cautionsCell(department string) (cell doc.Line) {
+	var namesByPeriod orderedLists
+	facts := r.input.factsOf(department)
+	for _, caution := range facts.GetCautions() {
+		namesByPeriod.add(r.periodOf(caution), r.cautionName(caution))
 	}
-	return blocks
+	if changed := r.changedOutcomesOf(department); changed != "" {
+		namesByPeriod.add(r.forPeriod(r.input.From, r.input.To), changed)
+	}
+
+	for _, period := range namesByPeriod.keys {
+		text := r.Say("page/years-cautions", "period", period, "list", strings.Join(namesByPeriod.lists[period], " "))
+		cell = stacked(cell, doc.Line{{Text: text, Strong: true, Class: "cautioned"}})
+	}
+	if facts.GetCautionsUnknown() {
+		cell = stacked(cell, quiet(r.Say("page/years-cautions-not-in-file")))
+	}
+	return cell
 }
 
-// changedOutcomes says what outcomes were before their corrections, also those that have no row any more.
-func (r report) changedOutcomes() (blocks []doc.Block) {
-	for _, finding := range r.input.findings.GetFindings() {
-		if changed := outcometext.Changed(string(r.Locale), finding.Changes); changed != "" {
-			blocks = append(blocks, doc.Paragraph(doc.Plain(r.findingLink(finding).Text+" – "+changed)))
-		}
+func (r report) periodOf(caution *apiv1.Caution) string {
+	if caution.Years == nil {
+		return r.forPeriod(r.input.From, r.input.To)
 	}
-	return blocks
+	return r.forPeriod(daysOf(caution.Years))
+}
+
+// daysOf returns the first and the last day as yyyy-mm-dd, or "" for the whole record.
+func daysOf(years *apiv1.YearSpan) (from, to string) {
+	if years.Last == 0 {
+		return "", ""
+	}
+	return doc.Itoa(years.First) + "-01-01", doc.Itoa(years.Last) + "-12-31"
+}
+
+// forPeriod takes days as yyyy-mm-dd, or "" for an open end.
+func (r report) forPeriod(from, to string) string {
+	first, beginsYear := strings.CutSuffix(from, "-01-01")
+	last, endsYear := strings.CutSuffix(to, "-12-31")
+	switch {
+	case from == "" && to == "":
+		return r.Say("page/years-in-record")
+	case !beginsYear || !endsYear:
+		return r.Say("page/years-in-period", "days", r.DayRange(from, to))
+	case first == last:
+		return r.Say("page/years-in-year", "year", first)
+	}
+	return r.Say("page/years-in-years", "first", first, "last", last)
+}
+
+// orderedLists keeps its keys, and the values of each, in the order in which they came.
+type orderedLists struct {
+	keys  []string
+	lists map[string][]string
+}
+
+func (o *orderedLists) add(key, value string) {
+	if o.lists == nil {
+		o.lists = map[string][]string{}
+	}
+	if o.lists[key] == nil {
+		o.keys = append(o.keys, key)
+	}
+	o.lists[key] = append(o.lists[key], value)
 }

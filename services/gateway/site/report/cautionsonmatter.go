@@ -9,11 +9,12 @@ import (
 )
 
 // keepCautionsOn removes the decisions on other matters from a department's cautions and findings, and the entries
-// that have no further case. It needs the headline's rows and all findings. A share stays that of all matters, because
+// that have no further case. It needs the headline's votes and all findings. A share stays that of all matters, because
 // the department answers that one, and because a single matter seldom has enough cases.
-func keepCautionsOn(matter eventv1.Matter, headline *apiv1.Headline, findings *apiv1.ListFindingsResponse) {
+func (r report) keepCautionsOn(matter eventv1.Matter) {
+	facts, findings := r.input.ownFacts(), r.input.facts.Findings
 	onOtherMatter := map[string]bool{}
-	for _, vote := range headline.Votes {
+	for _, vote := range r.headline().Votes {
 		onOtherMatter[vote.Decision] = vote.Matter != matter
 	}
 	narrow := func(decisions *[]string) (isEmptied bool) {
@@ -22,7 +23,7 @@ func keepCautionsOn(matter eventv1.Matter, headline *apiv1.Headline, findings *a
 		return hadAny && len(*decisions) == 0
 	}
 
-	headline.Cautions = slices.DeleteFunc(headline.Cautions, func(caution *apiv1.Caution) bool {
+	facts.Cautions = slices.DeleteFunc(facts.Cautions, func(caution *apiv1.Caution) bool {
 		listsAllCases := len(caution.Decisions) >= int(caution.Share.GetN())
 		return narrow(&caution.Decisions) && listsAllCases
 	})

@@ -33,7 +33,7 @@ func (r report) countCells(page *apiv1.FirstPage, matters []eventv1.Matter, link
 
 // cellKey explains the cells of the years, and those of some further parts.
 func (r report) cellKey(parts ...*apiv1.RowPart) doc.Block {
-	for _, year := range r.input.MainResults.GetYears() {
+	for _, year := range r.input.counts().GetYears() {
 		for _, row := range year.Rows {
 			parts = append(parts, row.Parts...)
 		}

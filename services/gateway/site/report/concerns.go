@@ -27,9 +27,9 @@ var concernCountKeys = map[string]string{
 	noSayKind: "page/report-no-say-count", changedKind: "page/report-changed-count", waitKind: "page/report-waiting",
 }
 
-func (r report) concerns(d firstpagetext.Department, cautions []datedCaution) []concern {
+func (r report) concerns(d firstpagetext.Department) []concern {
 	concerns := []concern{{noSayKind, r.noSayInPlans(d)}}
-	for _, caution := range cautions {
+	for _, caution := range r.input.factsOf(d.ID).GetCautions() {
 		concerns = append(concerns, concern{caution.Code, r.cautionFact(caution)})
 	}
 	concerns = append(concerns, concern{changedKind, r.changedOutcomesOf(d.ID)}, concern{waitKind, r.openWaits(d)})
@@ -46,43 +46,36 @@ func (r report) noSayInPlans(d firstpagetext.Department) string {
 }
 
 func (r report) departmentConcerns(d firstpagetext.Department) (lines []doc.Line) {
-	for _, c := range r.concerns(d, r.ownCautions()) {
+	for _, c := range r.concerns(d) {
 		lines = append(lines, doc.Plain(c.text))
 	}
 	return lines
 }
 
-// territoryConcerns names fewer departments than maxNamedInSummary if the list would be higher than room.
-func (r territoryReport) territoryConcerns(t tally, room int) []doc.Line {
+func (r report) territoryConcerns(departments []firstpagetext.Department) []doc.Line {
 	var byDepartment [][]concern
 	var unknown uint32
-	years := r.yearsWithDecisions(t.departments, t.matter)
-	for _, d := range t.departments {
-		row := yearRow{department: d.ID, matter: t.matter}
-		byDepartment = append(byDepartment, r.concerns(d, r.rowCautions(row, years)))
-		if _, isKnown := r.cautionPeriods(row, years); !isKnown || d.Gap == firstpagetext.NotInFile || d.Gap == firstpagetext.SignedEarlier {
+	for _, d := range departments {
+		byDepartment = append(byDepartment, r.concerns(d))
+		if d.Gap == firstpagetext.NotInFile || d.Gap == firstpagetext.SignedEarlier || r.input.factsOf(d.ID).GetCautionsUnknown() {
 			unknown++
 		}
 	}
 
-	for maxNamed := maxNamedInSummary; ; maxNamed-- {
-		lines := r.concernLines(t.departments, byDepartment, maxNamed)
-		if unknown > 0 {
-			lines = append(lines, r.Plain("page/report-cautions-unknown", "n", unknown))
-		}
-		if maxNamed == 0 || heightOfList(lines) <= room {
-			return lines
-		}
+	lines := r.concernLines(departments, byDepartment)
+	if unknown > 0 {
+		lines = append(lines, r.Plain("page/report-cautions-unknown", "n", unknown))
 	}
+	return lines
 }
 
-// concernLines has a line for each department, and then counts the kinds of fact that more than maxNamed have.
-func (r report) concernLines(departments []firstpagetext.Department, byDepartment [][]concern, maxNamed int) (lines []doc.Line) {
+// concernLines has a line for each department, and then counts the kinds of fact that too many of them have.
+func (r report) concernLines(departments []firstpagetext.Department, byDepartment [][]concern) (lines []doc.Line) {
 	counted := map[string]int{}
 	for _, c := range slices.Concat(byDepartment...) {
 		counted[c.kind]++
 	}
-	maps.DeleteFunc(counted, func(_ string, n int) bool { return n <= maxNamed })
+	maps.DeleteFunc(counted, func(_ string, n int) bool { return n <= maxNamedInSummary })
 
 	for i, d := range departments {
 		var texts []string

@@ -14,7 +14,7 @@ import (
 
 const lostVotes = "Service users lost more than two thirds of the votes in which professionals wanted the opposite"
 
-func concernsOf(t *testing.T, input TerritoryInput) string {
+func concernsOf(t *testing.T, input Input) string {
 	t.Helper()
 	return partOfReport(t, input, "## To look into", "\n## ")
 }
@@ -30,7 +30,9 @@ func TestConcernsAreTheSameInEveryReport(t *testing.T) {
 		return func(d *apiv1.Headline) { d.Cautions = []*apiv1.Caution{caution} }
 	}
 	withWaits := func(waits ...*apiv1.Quote) func(*apiv1.Headline) {
-		return func(d *apiv1.Headline) { d.FirstPage.LongestWaits = waits }
+		return func(d *apiv1.Headline) {
+			d.FirstPage.LongestWaits, d.FirstPage.Requests = waits, &apiv1.RequestCounts{Waiting: 6, PassedOn: 1}
+		}
 	}
 	withPlans := func(parts ...*apiv1.RowPart) func(*apiv1.Headline) {
 		return func(d *apiv1.Headline) { d.FirstPage.Rows[0].Parts = parts }
@@ -53,11 +55,10 @@ func TestConcernsAreTheSameInEveryReport(t *testing.T) {
 			withCaution(&apiv1.Caution{Code: "one_meeting", Share: nineOfTen, AnsweredAt: march}),
 			"9 of 10 decisions were taken in a single meeting. The department answered this caution on 5 March 2026.",
 		},
-		"a caution that no page shows": {withCaution(&apiv1.Caution{Code: "decided_alone", Share: nineOfTen, FollowedGroup: true}), ""},
 		"waits": {
 			withWaits(waitOf(40, "passed_on"), waitOf(20, "waiting"), waitOf(9, "waiting")),
-			"A request was passed on to another body, and has waited for 40 days for an answer. " +
-				"A request has waited for 20 days for an answer.",
+			"6 requests have had no answer, the oldest for 20 days. " +
+				"A request that was passed on to another body has been waiting for 40 days.",
 		},
 		"a decision to hear again is no wait": {
 			func(d *apiv1.Headline) {
@@ -65,7 +66,8 @@ func TestConcernsAreTheSameInEveryReport(t *testing.T) {
 			}, "",
 		},
 		"a signed file's wait": {
-			withWaits(waitOf(40, "")), "A request has waited for 40 days for an answer, from the management or another body.",
+			withWaits(waitOf(40, "")), "6 requests are still waiting for an answer. " +
+				"The oldest open request has waited for 40 days for an answer from the management or another body.",
 		},
 	} {
 		d := departmentIn("Alba", advised(1, "done"))
@@ -73,7 +75,7 @@ func TestConcernsAreTheSameInEveryReport(t *testing.T) {
 		input := yearOf(d)
 
 		doctest.Want(t, name+" in a territory", strings.TrimPrefix(concernsOf(t, input), "- Alba. "), test.want)
-		input.IsOneDepartment = true
+		input.isOneDepartment = true
 		doctest.Want(t, name+" in a department", strings.TrimPrefix(concernsOf(t, input), "- "), test.want)
 	}
 }
@@ -82,7 +84,7 @@ func TestOnlyAChangedOutcomeIsAConcerningFinding(t *testing.T) {
 	t.Parallel()
 
 	input := yearOf(departmentIn("Alba", advised(1, "done")))
-	input.IsOneDepartment, input.findings = true, &apiv1.ListFindingsResponse{Counts: []*apiv1.FindingCount{
+	input.isOneDepartment, input.facts.Findings = true, &apiv1.ListFindingsResponse{Counts: []*apiv1.FindingCount{
 		{Workspace: "Alba", Code: "answer_late", N: 3}, {Workspace: "Alba", Code: "outcome_changed", N: 2},
 	}}
 	doctest.Want(t, "first page", concernsOf(t, input), "- 2 outcomes changed after their meeting.")
@@ -93,7 +95,7 @@ func TestProposalsStandOnlyOnTheFirstPage(t *testing.T) {
 
 	d := departmentIn("Alba", advised(1, "done"))
 	d.FirstPage.Proposals = &apiv1.UsersProposals{AllItems: 40, Raised: 27, Failed: 27}
-	first, rest, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", yearOf(d).Input)), "conclusions")
+	first, rest, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", yearOf(d))), "conclusions")
 	doctest.WantTexts(t, "first page", first, "proposed 27 of 40 items", "27 were turned down")
 	doctest.WantNoTexts(t, "other pages", rest, "27")
 }
@@ -107,6 +109,7 @@ func TestEachKindOfConcernNamesAtMostFive(t *testing.T) {
 		for i := n; i > 0; i-- {
 			d := departmentIn(fmt.Sprint("D", i), advised(1, "waiting"))
 			d.Cautions, d.FirstPage.LongestWaits = []*apiv1.Caution{{Code: "few_users"}}, []*apiv1.Quote{waitOf(i, "waiting")}
+			d.FirstPage.Requests = &apiv1.RequestCounts{Waiting: 1}
 			departments = append(departments, d)
 		}
 		return concernsOf(t, yearOf(departments...))
@@ -114,14 +117,14 @@ func TestEachKindOfConcernNamesAtMostFive(t *testing.T) {
 
 	const zocca = "- Zocca. Service users had no say in the only decision on plans. " + lostVotes + "."
 	doctest.WantTexts(t, "five", concerns(5),
-		"- D5. Few of those who decided were service users. A request has waited for 5 days for an answer. "+zocca)
+		"- D5. Few of those who decided were service users. One request has had no answer for 5 days. "+zocca)
 	doctest.Want(t, "six", concerns(6), zocca+
 		" - In 6 departments at least one request awaits an answer, from the management or another body."+
 		" - Cautions, whose departments the table names: “Few of those who decided were service users” in 6 departments.")
 }
 
 // crowded returns departments of which perKind have each of some cautions.
-func crowded(departments, perKind int) TerritoryInput {
+func crowded(departments, perKind int) Input {
 	codes := []string{"outvoted", "light_votes", "abstained", "one_meeting", "same_meeting", "totals_only", "left_out", "denied"}
 	var headlines []*apiv1.Headline
 	for i := range departments {
@@ -140,19 +143,12 @@ func crowded(departments, perKind int) TerritoryInput {
 	return input
 }
 
-func TestLongListKeepsTheSignatureOnItsPage(t *testing.T) {
+func TestLongListKeepsEveryNameAboveTheSignature(t *testing.T) {
 	t.Parallel()
 
-	for _, test := range []struct {
-		departments, perKind, named int
-		hasSurvey                   bool
-	}{{3, 1, 3, true}, {12, 2, 12, false}, {61, 5, 0, true}} {
-		first := partOfReport(t, crowded(test.departments, test.perKind), "## Summary", "## The signer's")
-		label := fmt.Sprint(test.departments, " departments")
-		doctest.Want(t, label+", named", strings.Count(first, "DSM Valle Serena"), test.named)
-		doctest.Want(t, label+", survey on the first page", strings.Contains(first, "national survey"), test.hasSurvey)
-		doctest.WantTexts(t, label, partOfReport(t, crowded(test.departments, test.perKind), "## Summary", "## Method"), "national survey")
-	}
+	signed := partOfReport(t, crowded(61, 5), "## Summary", "## The signer's")
+	doctest.Want(t, "named departments", strings.Count(signed, "DSM Valle Serena"), 40)
+	doctest.WantTexts(t, "survey", signed, "national survey")
 }
 
 func TestCaveatNamesTheListByItsHeading(t *testing.T) {

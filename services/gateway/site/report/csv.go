@@ -48,7 +48,7 @@ func downloadCSV(s *tabs.Selection, name string, headings []string, rows [][]str
 }
 
 func downloadDepartments(s *tabs.Selection) error {
-	r, err := loadTerritoryTab(s)
+	r, err := loadTerritoryTab(s, &apiv1.GetFactsRequest{})
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func downloadDepartments(s *tabs.Selection) error {
 	return downloadCSV(s, "departments", headings, rows)
 }
 
-func (r territoryReport) departmentInCSV(d firstpagetext.Department) (headings, cells []string) {
+func (r report) departmentInCSV(d firstpagetext.Department) (headings, cells []string) {
 	words, counts := r.words(), d.Counts()
 	headings, cells = []string{r.Say("page/territory-department"), r.Say("page/csv-signed")}, []string{d.Name, ""}
 	if !d.SignedAt.IsZero() {
@@ -138,6 +138,17 @@ func downloadDecisions(s *tabs.Selection) error {
 		"page/group-users-role", "page/reason", "page/csv-written-later", "page/csv-denied", "page/report-whose").Columns
 	plain := plainDecision(&apiv1.EvaluatedDecision{Decision: &apiv1.DecisionRoles{}}, nil)
 	return downloadCSV(s, "decisions", append(columns, plain.headings...), rows)
+}
+
+// reportedDecisions asks for the decisions of one department, as its report has them.
+func reportedDecisions(filter *apiv1.ListRoleLedgerRequest, workspace string) *apiv1.ListEvaluatedDecisionsRequest {
+	request := decisionsRequest(filter)
+	request.Workspace = workspace
+
+	period := request.Period
+	period.ForOutsiders, period.ForEvaluators = true, true
+	period.Regions, period.Departments, period.OtherMachines = nil, nil, false
+	return request
 }
 
 func loadDenied(s *tabs.Selection, listed *apiv1.ListEvaluatedDecisionsRequest) (map[string]bool, error) {

@@ -52,7 +52,7 @@ func TestWithheldConfirmationsAreNoZeroInWords(t *testing.T) {
 	t.Parallel()
 
 	for isWithheld, want := range map[bool]string{true: "withheld", false: "0"} {
-		r := newTerritoryReport("en", sampleTerritory())
+		r := report{"en", sampleTerritory()}
 		headline := &apiv1.Headline{FirstPage: &apiv1.FirstPage{AnswersWithheld: isWithheld}}
 
 		headings, cells := r.departmentInCSV(firstpagetext.Department{Headline: headline})

@@ -4,13 +4,11 @@ import (
 	"net/http"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -33,8 +31,8 @@ var mainTables = []struct{ file, nameKey, contentKey string }{
 }
 
 func showDepartmentData(s *tabs.Selection) error {
-	r := newReport(s)
-	if err := r.input.loadHeadlines(s.Request, headlinesRequest(s.Filter)); err != nil {
+	r, err := loadReport(s, &apiv1.GetFactsRequest{})
+	if err != nil {
 		return err
 	}
 
@@ -53,12 +51,11 @@ func showTerritoryData(s *tabs.Selection) error {
 }
 
 func renderTerritoryData(s *tabs.Selection, status int, invitation *invitation) error {
-	input := newTerritoryInput(s.Locale(), newInput(s.Links, proto.CloneOf(s.Filter)), s.Territory)
-	if err := input.loadSources(s.Context(), rpc.Queries{API: s.API}); err != nil {
+	r, err := loadReport(s, &apiv1.GetFactsRequest{})
+	if err != nil {
 		return err
 	}
 
-	r := newTerritoryReport(s.Locale(), input)
 	sources := []doc.Line{
 		{r.Link("page/table3", table3Address(s.Links))}, {r.Link("page/cite-table3", table3Address(s.Links)+"#cite")},
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"math"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -43,11 +44,18 @@ func showDecisions(s *tabs.Selection) error {
 
 	r, extent := newReport(s), s.URL.Query().Get(cautionsParameter)
 	r.input.hasWholeLists = extent == allCases
-	if s.Territory == nil {
-		r.input.cautionsOn = s.Matter
+	wanted, narrowsCautions := &apiv1.GetFactsRequest{}, s.Territory == nil && s.Matter != 0
+	switch {
+	case narrowsCautions:
+		wanted.NamedCases, wanted.WithSides = math.MaxInt32, true
+	case s.Territory == nil:
+		wanted.NamedCases = uint32(r.input.maxCases())
 	}
-	if err := r.input.loadCautions(s.Request); err != nil {
+	if err := r.input.load(s.Context(), rpc.Queries{API: s.API}, wanted); err != nil {
 		return err
+	}
+	if narrowsCautions && r.headline() != nil {
+		r.keepCautionsOn(s.Matter)
 	}
 	if r.input.decisions, err = rpc.ListEvaluatedDecisions.Call(s.Context(), s.API, request); err != nil {
 		return err
@@ -57,12 +65,13 @@ func showDecisions(s *tabs.Selection) error {
 	content := r.decisionsTab(request, s.Links.With(own...))
 	content.Person = s.Caller().Account
 	if s.Territory == nil {
-		content.Cautions = r.cautions(cautionLinks{allCases: cautionsAddress(s.Links, allCases), mayAnswer: s.Administers()})
+		content.Cautions = r.cautionsFold(r.listCautions(cautionLinks{
+			allCases: cautionsAddress(s.Links, allCases), mayAnswer: s.Administers(),
+		}))
 	} else {
-		whole := newTerritoryReport(r.Locale, newTerritoryInput(r.Locale, r.input, s.Territory))
-		content.Cautions = whole.cautions()
+		content.Cautions = r.territoryCautions()
 		for i, evaluated := range r.input.decisions.Decisions {
-			content.Rows[i].Where = whole.departmentName(evaluated.Decision.Workspace)
+			content.Rows[i].Where = r.departmentName(evaluated.Decision.Workspace)
 		}
 	}
 	content.Cautions.Open = extent != ""

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"context"
 	"net/http"
 
 	"tavolo/internal/privacy/audience"
@@ -44,15 +43,14 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	AsPublished(filter.Period)
 	in = newInput(tabs.Links{Workspace: r.Workspace(), Query: r.URL.Query()}.Without("lang", annexesParameter), filter)
 	in.hasWholeLists = r.URL.Query().Get(annexesParameter) == "all"
-	in.Version, in.years = r.API.Version, &apiv1.YearsWanted{Latest: latestYears}
-	if in.hasWholeLists {
-		in.years.Latest = 0
-	}
+	in.Version = r.API.Version
 
-	if err := in.loadCautions(r); err != nil {
-		return in, err
+	// A report has no attendance by meeting, because members read it, and know who missed which meeting.
+	wanted := &apiv1.GetFactsRequest{Years: &apiv1.YearsWanted{}, NamedCases: uint32(in.maxCases())}
+	if !in.hasWholeLists {
+		wanted.Years.Latest = latestYears
 	}
-	if err := in.loadPrintedCautions(r.Context(), rpc.Queries{API: r.API}, rowOfPlans(r.Workspace()), false); err != nil {
+	if err := in.load(r.Context(), rpc.Queries{API: r.API}, wanted); err != nil {
 		return in, err
 	}
 	if in.decisions, err = in.loadList(r, decisionsRequest(filter)); err != nil {
@@ -60,26 +58,18 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	}
 
 	departments, err := rpc.ListWorkspaces.Call(audience.ForOutsiders(r.Context()), r.API, &apiv1.ListWorkspacesRequest{
-		AsOf: export.PlacedAt(filter.Period, in.AsOf.AsTime()), KnownAt: filter.Period.KnownAt,
+		AsOf: export.PlacedAt(filter.Period, in.asOf().AsTime()), KnownAt: filter.Period.KnownAt,
 	})
 	in.Workspace = site.FindDepartment(departments, r.Workspace())
 	return in, err
 }
 
-// DepartmentOverview returns a department's overview and its years, for the terminal. The input needs its
-// department, its period and its filter.
-func DepartmentOverview(ctx context.Context, loc doc.Locale, input Input, api TerritoryQueries) (_ doc.Document, err error) {
-	request := headlinesRequest(input.Filter)
-	request.Years = &apiv1.YearsWanted{Latest: latestYears}
-	if input.MainResults, err = api.ListHeadlines(ctx, request); err != nil {
-		return doc.Document{}, err
-	}
-	err = input.loadLatest(ctx, api, decisionsRequest(input.Filter))
-
+// DepartmentOverview returns a department's overview and its years, for the terminal.
+func DepartmentOverview(loc doc.Locale, input Input) doc.Document {
 	r := report{loc, input}
 	figures := r.figures()
 	figures.IsPublished = true
-	blocks := append(r.dateLines(), doc.Block{Overview: figures.Overview()})
-	blocks = append(blocks, r.withheldRolesNote(input.latest)...)
-	return r.document(append(blocks, r.reportedYears(input.Filter.Workspace, nil)...)), err
+	blocks := append(r.dateLines(), doc.Block{Overview: r.overviewOf(figures)})
+	blocks = append(blocks, r.withheldRolesNote(figures.Decisions)...)
+	return r.document(append(blocks, r.reportedYears(input.Filter.Workspace, nil)...))
 }

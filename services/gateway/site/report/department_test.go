@@ -24,6 +24,20 @@ func shareOf(n, total uint32, percent string) *apiv1.TableShare {
 	return &apiv1.TableShare{N: n, Of: total, Percent: percent}
 }
 
+// factsWith returns the facts of March 2026. As the views do, it moves the cautions out of the headlines.
+func factsWith(counts *apiv1.ListHeadlinesResponse) *apiv1.Facts {
+	counts.Rules, counts.AsOf = "roles/1", march
+	facts := &apiv1.Facts{Counts: counts}
+	for _, headline := range counts.Headlines {
+		facts.Departments = append(facts.Departments, &apiv1.DepartmentFacts{Workspace: headline.Workspace, Cautions: headline.Cautions})
+		headline.Cautions = nil
+	}
+	for _, file := range counts.LeftOut {
+		facts.Departments = append(facts.Departments, &apiv1.DepartmentFacts{Workspace: file.Id, CautionsUnknown: true})
+	}
+	return facts
+}
+
 func sampleReport() Input {
 	rejected := &apiv1.DecisionRoles{
 		Workspace: "dsm", Initiative: "csm", Session: "s", Id: "d1", ClosedAt: march, Matter: eventv1.Matter_MATTER_PLANS,
@@ -32,7 +46,7 @@ func sampleReport() Input {
 	}
 	return Input{
 		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM <di prova>", Region: "Umbria"}, From: "2026-01-01",
-		Who: "users:strict", Rules: "roles/1", Version: "9.8.7", AsOf: march,
+		Who: "users:strict", Version: "9.8.7", facts: factsWith(&apiv1.ListHeadlinesResponse{}),
 		links: tabs.Links{Workspace: "dsm", Query: url.Values{"from": {"2026-01-01"}}},
 		decisions: &apiv1.ListEvaluatedDecisionsResponse{
 			Total: 300, Decisions: []*apiv1.EvaluatedDecision{{Decision: rejected, Kind: "decisive"}},
@@ -51,7 +65,7 @@ func TestReportListsTheLatestDecisionsAndTheMethod(t *testing.T) {
 	page := reportIn(t, "en", sampleReport())
 	doctest.WantTexts(t, "report", page, "DSM &lt;di prova&gt;", "Rejected", "2 for, 8 against", "latest 1 of 300",
 		"/w/dsm/report?annexes=all&amp;from=2026-01-01#decisions", "Made with Tavolo 9.8.7. Figures and outcomes as of 5 March 2026.")
-	doctest.WantNoTexts(t, "report", page, sampleReport().Rules, `id="cautions"`)
+	doctest.WantNoTexts(t, "report", page, "roles/1", `id="cautions"`)
 	doctest.Want(t, "times that the decision is listed", strings.Count(page, "“Close &lt;north&gt;”"), 1)
 	for _, lang := range doctest.Locales() {
 		doctest.WantNoTexts(t, string(lang), reportIn(t, lang, sampleReport()), "style=", "<script>", "{{", "%!", ">page/")
@@ -62,7 +76,7 @@ func TestReportNamesBothClocksIfTheyDiffer(t *testing.T) {
 	t.Parallel()
 
 	input := sampleReport()
-	input.KnownAt = timestamppb.New(march.AsTime().AddDate(0, 1, 0))
+	input.facts.Counts.KnownAt = timestamppb.New(march.AsTime().AddDate(0, 1, 0))
 	doctest.WantTexts(t, "report", reportIn(t, "en", input), "happened until 5 March 2026 and was recorded until 5 April 2026.")
 }
 
@@ -73,7 +87,7 @@ func TestReportFilesDrawSquaresAndLinkNowhere(t *testing.T) {
 		"docx": {`w:fill="F7D48A"`, `w:instr="NUMPAGES"`}, "odt": {`fo:background-color="#F7D48A"`, "<text:page-count>"},
 	} {
 		var file bytes.Buffer
-		input := yearOf(departmentIn("<a>", advised(2, "refused"))).Input
+		input := yearOf(departmentIn("<a>", advised(2, "refused")))
 		input.Workspace.Id = "<a>"
 		doctest.Want(t, "error", doc.Formats[format].Write(&file, "it", departmentReport("it", input)), nil)
 

@@ -53,7 +53,7 @@ func (r report) departmentSummary(d firstpagetext.Department, proposals *apiv1.U
 	}
 
 	var caveat string
-	if len(r.ownCautions()) > 0 {
+	if len(r.input.factsOf(d.ID).GetCautions()) > 0 {
 		caveat = r.Say("page/report-read-with-cautions")
 	}
 
@@ -82,7 +82,6 @@ func (r report) departmentDetails(d firstpagetext.Department, links *tabs.Links,
 	}
 	blocks = append(blocks, r.OptionalList("visits", "page/first-visits", visits)...)
 
-	cautions.entries = slices.Concat(cautions.entries, r.yearCautions())
 	if listed := cautions.blocks(); len(listed) > 0 {
 		blocks = append(blocks, r.Section("cautions", "page/cautions", listed...))
 	}

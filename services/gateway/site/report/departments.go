@@ -7,14 +7,11 @@ import (
 
 	"tavolo/internal/locale/alphabet"
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/doc"
 )
-
-// maxInOneList is the number of departments above which those of several regions are listed by region.
-const maxInOneList = 12
 
 // region has no code if it stands for all departments of the territory.
 type region struct {
@@ -22,15 +19,8 @@ type region struct {
 	departments []firstpagetext.Department
 }
 
-func newTerritoryReport(loc doc.Locale, input TerritoryInput) territoryReport {
-	return territoryReport{report: report{loc, input.Input}, input: input}
-}
-
-// unworded lets a loader use what a report derives from the input so far. It has no language.
-func (in *TerritoryInput) unworded() territoryReport { return newTerritoryReport("", *in) }
-
 // departments returns the departments of the period by name, also those whose files do not cover it.
-func (r territoryReport) departments() (departments []firstpagetext.Department) {
+func (r report) departments() (departments []firstpagetext.Department) {
 	add := func(d firstpagetext.Department) {
 		if view := r.view(d.ID); view != nil {
 			d.Name = export.DepartmentName(view)
@@ -42,14 +32,14 @@ func (r territoryReport) departments() (departments []firstpagetext.Department) 
 		departments = append(departments, d)
 	}
 
-	for _, h := range r.input.MainResults.GetHeadlines() {
+	for _, h := range r.input.counts().GetHeadlines() {
 		d := firstpagetext.Department{ID: h.Workspace, Name: h.Name, Headline: h}
 		if h.FirstPage == nil {
 			d.Headline, d.Gap = nil, firstpagetext.WithoutMatters
 		}
 		add(d)
 	}
-	for _, leftOut := range r.input.MainResults.GetLeftOut() {
+	for _, leftOut := range r.input.counts().GetLeftOut() {
 		add(firstpagetext.Department{ID: leftOut.Id, Name: leftOut.Name, Gap: r.gap(leftOut)})
 	}
 
@@ -59,7 +49,7 @@ func (r territoryReport) departments() (departments []firstpagetext.Department) 
 	return departments
 }
 
-func (r territoryReport) gap(leftOut *apiv1.ReceivedDepartment) firstpagetext.Gap {
+func (r report) gap(leftOut *apiv1.ReceivedDepartment) firstpagetext.Gap {
 	switch from := r.input.Filter.GetPeriod().GetFrom(); {
 	case from != nil && leftOut.AsOf.AsTime().Before(from.AsTime()):
 		return firstpagetext.SignedEarlier
@@ -69,21 +59,26 @@ func (r territoryReport) gap(leftOut *apiv1.ReceivedDepartment) firstpagetext.Ga
 	return firstpagetext.NotInFile
 }
 
-func (r territoryReport) view(id string) *apiv1.WorkspaceView {
+func (r report) view(id string) *apiv1.WorkspaceView {
 	if i := slices.IndexFunc(r.input.Departments, func(d *apiv1.WorkspaceView) bool { return d.Id == id }); i >= 0 {
 		return r.input.Departments[i]
 	}
 	return nil
 }
 
-func (r territoryReport) regions(departments []firstpagetext.Department) []region {
-	if regions := r.byRegion(departments); len(departments) > maxInOneList && len(regions) > 1 {
-		return regions
+func (r report) regions(departments []firstpagetext.Department) []region {
+	var codes []string
+	for _, d := range departments {
+		codes = append(codes, r.view(d.ID).GetRegionCode())
+	}
+
+	if territory.IsListedByRegion(codes) {
+		return r.byRegion(departments)
 	}
 	return []region{{departments: departments}}
 }
 
-func (r territoryReport) byRegion(departments []firstpagetext.Department) (regions []region) {
+func (r report) byRegion(departments []firstpagetext.Department) (regions []region) {
 	byCode := map[string][]firstpagetext.Department{}
 	for _, d := range departments {
 		code := cmp.Or(r.view(d.ID).GetRegionCode(), "unknown")
@@ -97,7 +92,7 @@ func (r territoryReport) byRegion(departments []firstpagetext.Department) (regio
 	return regions
 }
 
-func (r territoryReport) regionTitle(region region) string {
+func (r report) regionTitle(region region) string {
 	if region.code == "" {
 		return r.Say("page/territory-departments")
 	}

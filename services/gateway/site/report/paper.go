@@ -24,7 +24,7 @@ const annexesParameter = "annexes"
 // maxNameInFile keeps a file's name within what file systems and e-mail programs take.
 const maxNameInFile = 80
 
-// paper is the parts of a report. summary and concerns are on its first page, and so is survey if they leave it room.
+// paper is the parts of a report. summary, concerns and survey stand above the signature.
 type paper struct {
 	kind, subject                           string
 	summary, survey, details, method, annex []doc.Block
@@ -46,11 +46,7 @@ func (r report) paperDocument(content paper) doc.Document {
 
 	document.Add(r.blanks("page/report-author", "page/report-office"), r.Section("summary", "page/report-summary", content.summary...))
 	document.Add(r.OptionalList("concerns", "page/report-concerns", content.concerns)...)
-	if heightOfList(content.concerns)+heightOfSurvey <= roomBelow(content.summary) {
-		document.Add(content.survey...)
-	} else {
-		content.details = slices.Concat(content.survey, content.details)
-	}
+	document.Add(content.survey...)
 	document.Add(r.Section("conclusions", "page/report-conclusions",
 		doc.Block{IsBox: true}, r.blanks("page/report-place-and-day", "page/report-signature")))
 

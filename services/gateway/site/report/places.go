@@ -11,7 +11,7 @@ import (
 )
 
 // places folds the links to the regions that have departments and, for the country, to such areas.
-func (r territoryReport) places(whole *files.Territory, departments []firstpagetext.Department) doc.Block {
+func (r report) places(whole *files.Territory, departments []firstpagetext.Department) doc.Block {
 	fact := func(title string, codes []string) doc.Fact {
 		var links []doc.Piece
 		for _, code := range codes {

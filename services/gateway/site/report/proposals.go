@@ -19,9 +19,8 @@ var resultKeys = map[string]string{"passed": "page/first-result-passed", "failed
 
 // showProposals lists the items that service users proposed.
 func showProposals(s *tabs.Selection) error {
-	r, request := newReport(s), headlinesRequest(s.Filter)
-	request.WithRows = true
-	if err := r.input.loadHeadlines(s.Request, request); err != nil {
+	r, err := loadReport(s, &apiv1.GetFactsRequest{WithSides: true})
+	if err != nil {
 		return err
 	}
 

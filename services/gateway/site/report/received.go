@@ -9,8 +9,8 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
-	if departments := r.input.RemoteDepartments; len(departments) > 0 {
+func (r report) remoteDepartmentsSection() (blocks []doc.Block) {
+	if departments := r.input.facts.GetReceived(); len(departments) > 0 {
 		var lines []doc.Line
 		for _, department := range departments {
 			lines = append(lines, doc.Plain(r.remoteDepartmentText(department)))
@@ -21,20 +21,20 @@ func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
 			r.Paragraph("page/territory-received-what"), doc.Bullets(lines)))
 	}
 
-	if n := r.input.OmittedRemoteCount; n > 0 {
+	if n := r.input.counts().GetReceivedLeftOut(); n > 0 {
 		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", n))
 	}
 	return blocks
 }
 
-func (r territoryReport) remoteDepartmentText(department *apiv1.ReceivedDepartment) string {
+func (r report) remoteDepartmentText(department *apiv1.ReceivedDepartment) string {
 	name := department.Name
 	if department.Region != "" {
 		name += " (" + department.Region + ")"
 	}
 
 	text := r.Say("page/territory-received-one", "name", name, "day", r.Date(department.AsOf))
-	if department.Rules != r.input.Rules {
+	if department.Rules != r.input.counts().GetRules() {
 		text += " (" + r.rulesName(department.Rules) + ")"
 	}
 	if department.SummaryOnly {
@@ -44,21 +44,21 @@ func (r territoryReport) remoteDepartmentText(department *apiv1.ReceivedDepartme
 }
 
 // rulesName has no id in a report, whose readers cannot look one up.
-func (r territoryReport) rulesName(rules string) string {
+func (r report) rulesName(rules string) string {
 	if r.input.isReport() {
 		return r.Say("page/report-other-rules")
 	}
 	return rules
 }
 
-func (r territoryReport) isRemote(id string) bool { return r.view(id).GetSignedAt() != nil }
+func (r report) isRemote(id string) bool { return r.view(id).GetSignedAt() != nil }
 
-func (r territoryReport) departmentName(id string) string {
+func (r report) departmentName(id string) string {
 	return export.DepartmentName(cmp.Or(r.view(id), &apiv1.WorkspaceView{Id: id}))
 }
 
 // departmentAddress leads to the report of a department on another server, because it has no tabs here.
-func (r territoryReport) departmentAddress(id string) string {
+func (r report) departmentAddress(id string) string {
 	if r.isRemote(id) {
 		return r.input.links.InTerritory("").With("ws", id).Report()
 	}

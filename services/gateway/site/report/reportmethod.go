@@ -36,7 +36,7 @@ func (r report) limitOfAttendance() doc.Line {
 }
 
 func (r report) closingLine() string {
-	happened, recorded := r.Date(r.input.AsOf), r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))
+	happened, recorded := r.Date(r.input.asOf()), r.Date(cmp.Or(r.input.counts().GetKnownAt(), r.input.asOf()))
 	if happened != recorded {
 		return r.Say("page/report-made-two-clocks", "version", r.input.Version, "as_of", happened, "day", recorded)
 	}
@@ -44,9 +44,9 @@ func (r report) closingLine() string {
 }
 
 // closingLineOf dates the figures of signed files by their files, which know nothing of later days.
-func (r territoryReport) closingLineOf(departments []firstpagetext.Department) string {
+func (r report) closingLineOf(departments []firstpagetext.Department) string {
 	var signed []time.Time
-	for _, remote := range r.input.RemoteDepartments {
+	for _, remote := range r.input.facts.GetReceived() {
 		signed = append(signed, remote.AsOf.AsTime())
 	}
 
@@ -65,7 +65,7 @@ func (r territoryReport) closingLineOf(departments []firstpagetext.Department) s
 	first, last := slices.MinFunc(signed, time.Time.Compare), slices.MaxFunc(signed, time.Time.Compare)
 	days := strings.Join(slices.Compact([]string{r.Date(timestamppb.New(first)), r.Date(timestamppb.New(last))}), " – ")
 	switch {
-	case days == r.Date(r.input.AsOf):
+	case days == r.Date(r.input.asOf()):
 		return r.closingLine()
 	case hasLocal:
 		return sentences(r.closingLine(), r.Say("page/report-made-with-files", "days", days))

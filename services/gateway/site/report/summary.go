@@ -134,7 +134,7 @@ func (r report) roles(t tally) string {
 // yearBefore compares only a calendar year, because no other period has a like one before it.
 func (r report) yearBefore(t tally, countsDepartments bool) string {
 	reported, _ := strconv.Atoi(r.input.calendarYear())
-	for _, year := range r.input.MainResults.GetYears() {
+	for _, year := range r.input.counts().GetYears() {
 		total := t.in(year)
 		if int(year.Year) != reported-1 || len(total.parts) == 0 {
 			continue
@@ -162,7 +162,7 @@ func (r report) missingIn(year *apiv1.YearCounts, total yearTotal) string {
 var signCountKeys = map[followup.Sign]string{
 	followup.SignDone: "page/report-sign-done", followup.SignInPart: "page/report-sign-in-part",
 	followup.SignWaiting: "page/report-sign-waiting", followup.SignOverdue: "page/report-sign-overdue",
-	followup.SignStopped: "page/report-sign-stopped", followup.NoSign: "page/report-sign-none",
+	followup.SignStopped: "page/report-sign-stopped", followup.SignDropped: "page/report-sign-dropped",
 }
 
 // signCount uses the words of a result if no other has its sign.

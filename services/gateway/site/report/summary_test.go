@@ -1,7 +1,6 @@
 package report
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -9,7 +8,6 @@ import (
 
 	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/internal/doctest"
@@ -31,7 +29,7 @@ func departmentIn(name string, plans ...*apiv1.RowPart) *apiv1.Headline {
 }
 
 // yearOf returns a territory's input for 2025, read in March 2026.
-func yearOf(departments ...*apiv1.Headline) TerritoryInput {
+func yearOf(departments ...*apiv1.Headline) Input {
 	input, year := sampleTerritory(), &apiv1.YearCounts{Year: 2025}
 	for _, d := range departments {
 		for _, row := range d.FirstPage.GetRows() {
@@ -41,11 +39,11 @@ func yearOf(departments ...*apiv1.Headline) TerritoryInput {
 
 	input.From, input.To, input.Departments = "2025-01-01", "2025-12-31", nil
 	input.Filter = &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{}}
-	input.MainResults = &apiv1.ListHeadlinesResponse{Headlines: departments, Years: []*apiv1.YearCounts{year}}
+	input.facts = factsWith(&apiv1.ListHeadlinesResponse{Headlines: departments, Years: []*apiv1.YearCounts{year}})
 	return input
 }
 
-func partOfReport(t *testing.T, input TerritoryInput, start, end string) string {
+func partOfReport(t *testing.T, input Input, start, end string) string {
 	t.Helper()
 
 	_, rest, _ := strings.Cut(doctest.Markdown(t, TerritoryDocument("en", input)), start)
@@ -61,24 +59,24 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 		one     = ", the count has 1 decision" + plans + "The role of service users was consultative in 1 decision of 1."
 		refused = " - Outcomes. Of 1 decision on the departments' plans with a decisive or consultative role: 1 refused."
 	)
-	page := func(in *TerritoryInput) *apiv1.FirstPage { return in.MainResults.Headlines[0].FirstPage }
-	withYearBefore := func(in *TerritoryInput) {
-		in.MainResults.Years = append([]*apiv1.YearCounts{{Year: 2024, Rows: []*apiv1.YearRow{
+	page := func(in *Input) *apiv1.FirstPage { return in.facts.Counts.Headlines[0].FirstPage }
+	withYearBefore := func(in *Input) {
+		in.facts.Counts.Years = append([]*apiv1.YearCounts{{Year: 2024, Rows: []*apiv1.YearRow{
 			{Workspace: "Alba", Matter: eventv1.Matter_MATTER_PLANS, Parts: []*apiv1.RowPart{{Kind: "none", Decisions: 2}}},
-		}}}, in.MainResults.Years...)
+		}}}, in.facts.Counts.Years...)
 	}
 
 	for name, test := range map[string]struct {
-		change func(*TerritoryInput)
+		change func(*Input)
 		want   string
 	}{
-		"one decision": {func(*TerritoryInput) {}, "In 2025" + one + refused},
+		"one decision": {func(*Input) {}, "In 2025" + one + refused},
 		"no decision": {
-			func(in *TerritoryInput) { *in = yearOf(departmentIn("Alba")) },
+			func(in *Input) { *in = yearOf(departmentIn("Alba")) },
 			"In 2025, no decision is counted. The report covers 1 department.",
 		},
 		"one department with every sign": {
-			func(in *TerritoryInput) {
+			func(in *Input) {
 				*in = yearOf(departmentIn("Alba"))
 				for _, result := range followup.Results {
 					page(in).Rows[0].Parts = append(page(in).Rows[0].Parts, advised(1, string(result)))
@@ -91,66 +89,66 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 				"4 rejected, called off or replaced by the group, or decided by others.",
 		},
 		"work that is not due": {
-			func(in *TerritoryInput) { page(in).Rows[0].Parts[0] = advised(1, "to_do") },
+			func(in *Input) { page(in).Rows[0].Parts[0] = advised(1, "to_do") },
 			"In 2025" + one + strings.Replace(refused, "refused", "not recorded as done", 1),
 		},
 		"a caution on some of the decisive roles": {
-			func(in *TerritoryInput) {
+			func(in *Input) {
 				decisive := func(n uint32) *apiv1.RowPart { return &apiv1.RowPart{Kind: "decisive", Decisions: n} }
 				*in = yearOf(departmentIn("Alba", decisive(2), &apiv1.RowPart{Kind: "none", Decisions: 1}), departmentIn("Zocca", decisive(4)))
-				in.MainResults.Headlines[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}
+				in.facts.Departments[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}
 			},
 			"In 2025, the count has 7 decisions on plans (the budget, and which services exist), in 2 departments. " +
 				"The role of service users was decisive in 6 of 7 decisions and “no say” in 1. Of the decisive ones, 2 are from " +
 				"departments with a caution: see “To look into” for which. - Outcomes. What came of 6 decisions is not in the file.",
 		},
 		"no plans": {
-			func(in *TerritoryInput) { rows := page(in).Rows; rows[0].Parts, rows[1].Parts = nil, rows[0].Parts },
+			func(in *Input) { rows := page(in).Rows; rows[0].Parts, rows[1].Parts = nil, rows[0].Parts },
 			"In 2025, no decision on plans is counted. " +
 				"In the same period, the count has 1 decision on the services (hours, rooms, care), in 1 department of 2. " +
 				"The role of service users was consultative in 1 decision of 1." + strings.Replace(refused, "departments' plans", "services", 1),
 		},
 		"a questioned one": {
-			func(in *TerritoryInput) {
+			func(in *Input) {
 				page(in).Rows[0].Parts = []*apiv1.RowPart{{Kind: "questioned", Decisions: 1}}
 			},
 			"In 2025" + strings.Replace(one, "consultative", "questioned", 1),
 		},
 		"a visit's no": {
-			func(in *TerritoryInput) { page(in).Visits = []*apiv1.VisitView{{DecidedWithoutThem: true}} },
+			func(in *Input) { page(in).Visits = []*apiv1.VisitView{{DecidedWithoutThem: true}} },
 			"In 2025" + one + refused + " - Visits. In 1 department, service users said at a visit that the minutes are wrong or incomplete: Alba.",
 		},
 		"an unfinished year": {
-			func(in *TerritoryInput) { in.AsOf = timestamppb.New(march.AsTime().AddDate(-1, 0, 0)) }, "In 2025 (so far)" + one + refused,
+			func(in *Input) { in.facts.Counts.AsOf = timestamppb.New(march.AsTime().AddDate(-1, 0, 0)) }, "In 2025 (so far)" + one + refused,
 		},
 		"the year before": {
 			withYearBefore,
 			"In 2025" + one + " In 2024, in 1 department, the role was “no say” in 2 of 2 decisions. 1 department is missing from 2024." + refused,
 		},
 		"the whole record": {
-			func(in *TerritoryInput) { withYearBefore(in); in.From, in.To = "", "" }, "Since the record began" + one + refused,
+			func(in *Input) { withYearBefore(in); in.From, in.To = "", "" }, "Since the record began" + one + refused,
 		},
 		"some months": {
-			func(in *TerritoryInput) { withYearBefore(in); in.To = "2025-06-30" }, "From 1 January 2025 to 30 June 2025" + one + refused,
+			func(in *Input) { withYearBefore(in); in.To = "2025-06-30" }, "From 1 January 2025 to 30 June 2025" + one + refused,
 		},
 		"a filter": {
-			func(in *TerritoryInput) { in.Filter.Kind = eventv1.SessionKind_SESSION_KIND_ASSEMBLY },
+			func(in *Input) { in.Filter.Kind = eventv1.SessionKind_SESSION_KIND_ASSEMBLY },
 			"In 2025" + one + " The count is limited to: Assembly." + refused,
 		},
 		"the broad view": {
-			func(in *TerritoryInput) { in.Who = "users:broad" },
+			func(in *Input) { in.Who = "users:broad" },
 			"In 2025" + strings.Replace(one, "users", "users, family members and peer support workers", 1) + refused,
 		},
 		"a file without results": {
-			func(in *TerritoryInput) { page(in).Rows[0].Parts[0].Results = nil },
+			func(in *Input) { page(in).Rows[0].Parts[0].Results = nil },
 			"In 2025" + one + " - Outcomes. What came of 1 decision is not in the file.",
 		},
 		"a file without matters": {
-			func(in *TerritoryInput) { in.MainResults.Headlines[1].FirstPage = nil },
+			func(in *Input) { in.facts.Counts.Headlines[1].FirstPage = nil },
 			"In 2025" + one + " These figures are not available for 1 department." + refused,
 		},
 		"only such files": {
-			func(in *TerritoryInput) { *in = yearOf(&apiv1.Headline{Workspace: "Alba"}) }, "These figures are not available for 1 department.",
+			func(in *Input) { *in = yearOf(&apiv1.Headline{Workspace: "Alba"}) }, "These figures are not available for 1 department.",
 		},
 	} {
 		input := yearOf(departmentIn("Alba", advised(1, "refused")), departmentIn("Zocca"))
@@ -183,7 +181,7 @@ func TestReportHidesOnlyASmallCountOfUsers(t *testing.T) {
 		input.Departments = []*apiv1.WorkspaceView{{Id: "Alba", SmallCells: test.threshold}}
 
 		doctest.WantNoTexts(t, "territory", partOfReport(t, input, "## Summary", "Made with"), "ewer than", "of 11", "5 of 6")
-		input.IsOneDepartment = true
+		input.isOneDepartment = true
 		doctest.WantTexts(t, "department", partOfReport(t, input, "## Summary", "## Method"), test.sentence)
 	}
 }
@@ -191,7 +189,7 @@ func TestReportHidesOnlyASmallCountOfUsers(t *testing.T) {
 func TestSurveyNeedsThreeDepartmentsAndKeepsSecrets(t *testing.T) {
 	t.Parallel()
 
-	var input TerritoryInput
+	var input Input
 	section := func(answering uint32) string {
 		input = yearOf(departmentIn("Alba"))
 		input.table3 = &apiv1.GetTable3Response{TooFew: 1, ReceivedLeftOut: 1}
@@ -217,13 +215,13 @@ func TestOnlyAWholeStrictYearIsLikeTheSurvey(t *testing.T) {
 
 	whole := yearOf()
 	doctest.Want(t, "a whole year", whole.isLikeSurvey(), true)
-	for name, change := range map[string]func(*TerritoryInput){
-		"two years":      func(in *TerritoryInput) { in.To = "2026-12-31" },
-		"the broad view": func(in *TerritoryInput) { in.Who = "users:broad" },
-		"an area":        func(in *TerritoryInput) { in.Filter.Area = eventv1.Area_AREA_NEW_SERVICES },
-		"an origin":      func(in *TerritoryInput) { in.Filter.Period.Origin = apiv1.Origin_ORIGIN_HELD_HERE },
-		"a selection":    func(in *TerritoryInput) { in.links = in.links.With("ws", "a,b,c") },
-		"one department": func(in *TerritoryInput) { in.IsOneDepartment = true },
+	for name, change := range map[string]func(*Input){
+		"two years":      func(in *Input) { in.To = "2026-12-31" },
+		"the broad view": func(in *Input) { in.Who = "users:broad" },
+		"an area":        func(in *Input) { in.Filter.Area = eventv1.Area_AREA_NEW_SERVICES },
+		"an origin":      func(in *Input) { in.Filter.Period.Origin = apiv1.Origin_ORIGIN_HELD_HERE },
+		"a selection":    func(in *Input) { in.links = in.links.With("ws", "a,b,c") },
+		"one department": func(in *Input) { in.isOneDepartment = true },
 	} {
 		input := yearOf()
 		change(&input)
@@ -237,11 +235,11 @@ func TestNoCautionGivesAwayTheHiddenCount(t *testing.T) {
 	d := departmentIn("Alba", advised(1, "done"))
 	d.Cautions = []*apiv1.Caution{{Code: "few_users", Share: shareOf(12, 12, "")}}
 	input := yearOf(d)
-	input.IsOneDepartment = true
-	onScreen := report{"en", input.Input}.listCautions(cautionLinks{})
+	input.isOneDepartment = true
+	onScreen := report{"en", input}.listCautions(cautionLinks{})
 	doctest.WantTexts(t, "screen", doc.PlainText(onScreen.entries[0]), "only one service user")
 
-	for _, document := range []doc.Document{departmentReport("en", input.Input), TerritoryDocument("en", input)} {
+	for _, document := range []doc.Document{departmentReport("en", input), TerritoryDocument("en", input)} {
 		_, cautions, _ := strings.Cut(doctest.Markdown(t, document), "## Cautions")
 		doctest.WantTexts(t, "report", cautions, "Few of those who decided were service users.")
 		doctest.WantNoTexts(t, "report", cautions, "only one service user")
@@ -263,44 +261,20 @@ func TestClosingLineDatesSignedFilesByTheirDays(t *testing.T) {
 	doctest.Want(t, "both", sign("Zocca", 2), ", from signed files. Date of the files: 5 January 2026 – 5 February 2026.")
 }
 
-func TestFileWithoutMattersKeepsItsRecordsCaution(t *testing.T) {
-	t.Parallel()
-
-	input := yearOf(&apiv1.Headline{Workspace: "Alba"})
-	input.Departments = []*apiv1.WorkspaceView{{Id: "Alba", Name: "Alba", SignedAt: march}}
-	input.bySpan = map[yearSpan][]*apiv1.Headline{{}: {{Workspace: "Alba", Cautions: []*apiv1.Caution{{Code: "outvoted"}}}}}
-
-	doctest.WantTexts(t, "report", partOfReport(t, input, "## Summary", "## Method"),
-		"Alba. "+lostVotes+" (a caution for the whole record).", "Caution for the whole record: Regularly outvoted.")
-}
-
-// threeYears has a caution only for periods that begin before 2025.
-type threeYears struct{ export.SummaryClient }
-
-func (threeYears) ListHeadlines(_ context.Context, request *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error) {
-	headline := &apiv1.Headline{Workspace: "Alba"}
-	if request.Period.From.AsTime().Year() < 2024 {
-		headline.Cautions = []*apiv1.Caution{{Code: "outvoted", Answer: "We changed the rule.", AnsweredAt: march}}
-	}
-	return &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}, nil
-}
-
-func TestDepartmentNamesTheCautionsOfItsPrintedYears(t *testing.T) {
+func TestDepartmentNamesTheCautionsOfItsLatestYears(t *testing.T) {
 	t.Parallel()
 
 	input := yearOf(departmentIn("Alba", advised(1, "done")))
-	input.IsOneDepartment = true
-	input.MainResults.Years = append([]*apiv1.YearCounts{{Year: 2023}}, input.MainResults.Years...)
-	doctest.Want(t, "error", input.loadPrintedCautions(t.Context(), threeYears{}, rowOfPlans("Alba"), false), nil)
+	input.isOneDepartment = true
+	input.ownFacts().Cautions = []*apiv1.Caution{
+		{Code: "outvoted", Answer: "We changed the rule.", AnsweredAt: march, Years: &apiv1.YearSpan{First: 2023, Last: 2025}},
+	}
 
 	const caution = "Caution for 2023–2025: Regularly outvoted."
 	doctest.WantTexts(t, "summary", partOfReport(t, input, "## Summary", "\n## "), "Read this together with the cautions")
 	doctest.Want(t, "first page", concernsOf(t, input),
 		"- "+lostVotes+" (a caution for 2023–2025). The department answered this caution on 5 March 2026.")
 	doctest.WantTexts(t, "list", partOfReport(t, input, "## Cautions", "\n## "), caution, "We changed the rule.")
-
-	input.MainResults.Headlines[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}
-	doctest.WantNoTexts(t, "the period has it too", partOfReport(t, input, "## Summary", "## Method"), "aution for")
 }
 
 func TestSingleYearIsDrawnOnlyIfItDiffers(t *testing.T) {
@@ -310,6 +284,6 @@ func TestSingleYearIsDrawnOnlyIfItDiffers(t *testing.T) {
 	doctest.WantNoTexts(t, "the same decisions", partOfReport(t, input, "## Summary", "\n## "), "by year")
 	doctest.WantTexts(t, "cell", partOfReport(t, input, "## Summary", "## Method"), "| Consultative in 30 · 30 done |")
 
-	input.To, input.MainResults.Headlines[0] = "2025-06-30", departmentIn("Alba", advised(4, "done"))
+	input.To, input.facts.Counts.Headlines[0] = "2025-06-30", departmentIn("Alba", advised(4, "done"))
 	doctest.WantTexts(t, "half of the year", partOfReport(t, input, "## Summary", "\n## "), "by year")
 }

@@ -16,7 +16,7 @@ const surveySource = "Lasalvia, Bodini, Fin, Bonetto, BMC Health Services Resear
 var surveyedRoles = []string{"decisive", "consultative", "none", "other"}
 
 // besideSurvey never says how many roles are not confirmed, because answers are secret.
-func (r territoryReport) besideSurvey() []doc.Block {
+func (r report) besideSurvey() []doc.Block {
 	whole := r.input.table3
 	table := r.Table("page/report-survey-caption", "page/report-survey-caption")
 	table.Class, table.Widths = "beside-survey", []int{3, 1, 1, 1, 1}

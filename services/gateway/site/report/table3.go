@@ -11,6 +11,7 @@ import (
 	"tavolo/internal/locale/alphabet"
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -72,12 +73,10 @@ func renderTable3(s *tabs.Selection) error {
 		return err
 	}
 
-	input := TerritoryInput{
-		Input: newInput(s.Links, s.Filter), RemoteDepartments: table.Received, OmittedRemoteCount: table.ReceivedLeftOut,
-		Departments: s.Territory.Departments,
+	r := newReport(s)
+	r.input.facts = &apiv1.Facts{
+		Received: table.Received, Counts: &apiv1.ListHeadlinesResponse{Rules: table.Rules, ReceivedLeftOut: table.ReceivedLeftOut},
 	}
-	input.Rules = table.Rules
-	r := newTerritoryReport(s.Locale(), input)
 	content := table3Page{Sheet: newSheet(r.table3(table)...), Kept: s.Links.With("place", s.Links.Place, "ws", "").Query}
 	content.Sheet.Cite = newCiteButton(s)
 	for _, department := range s.Territory.Departments {
@@ -90,7 +89,7 @@ func renderTable3(s *tabs.Selection) error {
 	return s.Show(http.StatusOK, page)
 }
 
-func (r territoryReport) table3(table *apiv1.GetTable3Response) []doc.Block {
+func (r report) table3(table *apiv1.GetTable3Response) []doc.Block {
 	blocks := r.table3Basis(table)
 	for _, item := range questions {
 		rows := slices.DeleteFunc(slices.Clone(table.Rows), func(row *apiv1.Table3Row) bool { return row.Item != item })
@@ -132,7 +131,7 @@ func isAnswered(row *apiv1.Table3Row) bool {
 // knowsOnlyYes reports whether the record cannot answer "no": a focus group may be held outside Tavolo.
 func knowsOnlyYes(row *apiv1.Table3Row) bool { return row.Item == toolsQuestion }
 
-func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.GetTable3Response) []doc.Block {
+func (r report) table3Question(rows []*apiv1.Table3Row, whole *apiv1.GetTable3Response) []doc.Block {
 	table := r.Table("page/t3-caption", "page/ask-option")
 	for _, row := range rows {
 		table.AddRow(doc.Plain(r.optionName(row)))
@@ -178,7 +177,7 @@ func (r report) optionName(row *apiv1.Table3Row) string {
 	return r.Say(optionKeys[row.Option])
 }
 
-func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.Line {
+func (r report) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.Line {
 	if !isAnswered(row) {
 		return doc.Line{{Text: r.Say("page/t3-not-here"), Quiet: true}}
 	}
@@ -197,14 +196,14 @@ func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.
 	return line
 }
 
-func (r territoryReport) recordedMinimum(row *apiv1.Table3Row) doc.Line {
-	if row.Option != "yes" || row.Evidenced.GetN() == 0 {
+func (r report) recordedMinimum(row *apiv1.Table3Row) doc.Line {
+	if !isAnswered(row) {
 		return quiet(r.Say("page/t3-not-recorded"))
 	}
-	return r.withDepartments(r.Say("page/t3-at-least", "n", row.Evidenced.N, "all", row.Evidenced.Of+row.Missing), row)
+	return r.withDepartments(r.Say("page/t3-at-least", "n", row.Evidenced.N, "all", row.Evidenced.Of), row)
 }
 
-func (r territoryReport) withDepartments(figure string, row *apiv1.Table3Row) doc.Line {
+func (r report) withDepartments(figure string, row *apiv1.Table3Row) doc.Line {
 	if len(row.Departments) == 0 {
 		return doc.Plain(figure)
 	}
@@ -213,17 +212,9 @@ func (r territoryReport) withDepartments(figure string, row *apiv1.Table3Row) do
 	return link.Add(" ", quiet(r.namesOf(row.Departments))...)
 }
 
-// recordedAnswer words what the records of a row's departments say.
-func (r report) recordedAnswer(row *apiv1.Table3Row) string {
-	if knowsOnlyYes(row) && row.Option == "no" {
-		return r.Say("page/t3-not-recorded")
-	}
-	return r.optionName(row)
-}
-
 // namesOf leaves a long list to the figure's link, because naming only the first would single them out by the alphabet.
-func (r territoryReport) namesOf(departments []string) string {
-	if len(departments) > maxInOneList {
+func (r report) namesOf(departments []string) string {
+	if len(departments) > territory.MaxInOneList {
 		return ""
 	}
 

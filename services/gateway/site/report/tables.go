@@ -75,7 +75,7 @@ func (r report) quote(wording string) string {
 }
 
 func (r report) progress(request *apiv1.EvaluatedDecision) string {
-	return outcometext.Progress(string(r.Locale), request.Decision.Summary, r.input.AsOf.AsTime())
+	return outcometext.Progress(string(r.Locale), request.Decision.Summary, r.input.asOf().AsTime())
 }
 
 func statusText(status *doc.Status) string {

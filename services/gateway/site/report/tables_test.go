@@ -31,7 +31,7 @@ func TestOutcomeStandsApartFromItsDetails(t *testing.T) {
 	}
 
 	for i, want := range []string{"Respinta (favorevoli 2, contrari 6)", "Respinta"} {
-		doctest.Want(t, "outcome", doc.PlainText(r.annexTable(r.input.decisions.Decisions, r.rowAddress, true).Table.Rows[i][1]), want)
+		doctest.Want(t, "outcome", doc.PlainText(r.annexTable(r.input.decisions.Decisions, true).Table.Rows[i][1]), want)
 	}
 }
 
@@ -46,7 +46,7 @@ func TestAnnexAnnouncesOnlyAnAnswerThatItQuotes(t *testing.T) {
 			Summary: &feedv1.Summary{Kind: "request", Label: "refused", Request: request}, Roles: []*apiv1.Judgement{{}},
 		}}}
 		r := report{"en", sampleReport()}
-		doctest.Want(t, "outcome", doc.PlainText(r.annexTable(listed, r.rowAddress, true).Table.Rows[0][1]), want)
+		doctest.Want(t, "outcome", doc.PlainText(r.annexTable(listed, true).Table.Rows[0][1]), want)
 	}
 }
 

@@ -9,12 +9,13 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-func sampleTerritory() TerritoryInput {
+func sampleTerritory() Input {
 	input := sampleReport()
 	input.links = tabs.Links{Place: "region/10"}
-	return TerritoryInput{Input: input, Name: "Umbria", Departments: []*apiv1.WorkspaceView{
+	input.Name, input.Departments = "Umbria", []*apiv1.WorkspaceView{
 		{Id: "a", Name: "DSM", Apart: "Perugia", RegionCode: "10"}, {Id: "b", Name: "DSM", Apart: "Terni", SignedAt: march},
-	}}
+	}
+	return input
 }
 
 func TestTerritoryCautionsLeadToTheirDepartments(t *testing.T) {
@@ -22,10 +23,10 @@ func TestTerritoryCautionsLeadToTheirDepartments(t *testing.T) {
 
 	input := sampleTerritory()
 	outvoted := []*apiv1.Caution{{Code: "outvoted"}}
-	input.MainResults = &apiv1.ListHeadlinesResponse{
+	input.facts = factsWith(&apiv1.ListHeadlinesResponse{
 		Headlines: []*apiv1.Headline{{Workspace: "b", Cautions: outvoted}, {Workspace: "a", Cautions: outvoted}},
-	}
-	list := doc.Document{Blocks: newTerritoryReport("en", input).cautions().Blocks}
+	})
+	list := doc.Document{Blocks: report{"en", input}.territoryCautions().Blocks}
 	doctest.WantTexts(t, "list", doctest.HTML(t, "en", list), "Regularly outvoted",
 		`"/w/a/audit/decisions?cautions=open#cautions">DSM (Perugia)`, `"/report?departments=b&amp;place=nation#cautions">DSM (Terni)`)
 }
@@ -34,7 +35,7 @@ func TestCautionsOfOtherMachinesAreUnknownNotAbsent(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
-	input.MainResults = &apiv1.ListHeadlinesResponse{ReceivedLeftOut: 1, LeftOut: []*apiv1.ReceivedDepartment{{Id: "b"}}}
+	input.facts = factsWith(&apiv1.ListHeadlinesResponse{ReceivedLeftOut: 1, LeftOut: []*apiv1.ReceivedDepartment{{Id: "b"}}})
 	html := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "report", html, "are not known here")
 	doctest.WantNoTexts(t, "report", html, "no cautions")

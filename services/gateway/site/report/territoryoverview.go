@@ -1,7 +1,6 @@
 package report
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -10,22 +9,16 @@ import (
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
 func showTerritoryOverview(s *tabs.Selection) error {
-	r, err := loadTerritoryTab(s)
+	matter := s.Matters()[0]
+	r, err := loadTerritoryTab(s, &apiv1.GetFactsRequest{Years: &apiv1.YearsWanted{Matter: matter, Latest: latestYears}})
 	if err != nil {
 		return err
 	}
-
-	input, matter := r.input, s.Matters()[0]
-	if err := input.loadOverview(s.Context(), rpc.Queries{API: s.API}, matter); err != nil {
-		return err
-	}
-	r = newTerritoryReport(r.Locale, input)
 
 	var blocks []doc.Block
 	departments, answer := r.departments(), s.URL.Query().Get("answer")
@@ -38,6 +31,14 @@ func showTerritoryOverview(s *tabs.Selection) error {
 	}
 
 	blocks = append(blocks, r.overview(departments, matter)...)
+	if len(departments) > 0 && len(r.regions(departments)) == 1 && matter == eventv1.Matter_MATTER_PLANS {
+		// Otherwise the page of each region has the plans.
+		listing, err := r.loadOpeningPlans(s, departments)
+		if err != nil {
+			return err
+		}
+		blocks = append(blocks, listing.plansSection())
+	}
 	if len(departments) > 0 && answer == "" && !s.Links.Query.Has("ws") && !strings.HasPrefix(s.Links.Place, "region/") {
 		blocks = append(blocks, r.places(s.Territory, departments))
 	}
@@ -53,18 +54,8 @@ func showTerritoryOverview(s *tabs.Selection) error {
 	return s.Show(http.StatusOK, page)
 }
 
-func (in *TerritoryInput) loadOverview(ctx context.Context, api TerritoryQueries, matter eventv1.Matter) error {
-	if err := in.loadRowNotes(ctx, api, matter); err != nil {
-		return err
-	}
-	if err := in.loadWaits(ctx, api); err != nil || matter != eventv1.Matter_MATTER_PLANS {
-		return err
-	}
-	return in.loadOpeningPlans(ctx, api)
-}
-
 // answering keeps the departments that Table 3 counts under an answer, such as "role/none".
-func (r territoryReport) answering(
+func (r report) answering(
 	s *tabs.Selection, departments []firstpagetext.Department, answer string,
 ) ([]firstpagetext.Department, doc.Line, error) {
 	table, err := loadTable3(s)
@@ -78,7 +69,7 @@ func (r territoryReport) answering(
 
 	row := table.Rows[i]
 	notice := r.Labelled("page/t3-answer-of", doc.Piece{
-		Text: r.Say(questionKeys[row.Item]) + " " + r.recordedAnswer(row), Href: table3Address(s.Links),
+		Text: r.Say(questionKeys[row.Item]) + " " + r.optionName(row), Href: table3Address(s.Links),
 	})
 	return slices.DeleteFunc(departments, func(d firstpagetext.Department) bool { return !slices.Contains(row.Departments, d.ID) }),
 		notice, nil

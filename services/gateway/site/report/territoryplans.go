@@ -1,96 +1,61 @@
 package report
 
 import (
-	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
 // This file quotes each department's decisions on plans below the table of a territory. The first row of a first page
 // is that of plans.
 
-// loadPlans follows the headlines. A territory of several regions quotes nothing.
-func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLister) (err error) {
-	r := in.unworded()
-	departments := r.departments()
-	if len(r.regions(departments)) > 1 {
-		return nil
-	}
-
-	in.plans = map[string][]*apiv1.EvaluatedDecision{}
-	for _, d := range departments {
-		if d.Headline == nil || r.isRemote(d.ID) {
-			continue
-		}
-
-		request := reportedDecisions(in.Filter, d.ID)
-		request.AsOnePage = in.listsAllPlans
-		if in.plans[d.ID], err = overview.LoadDecisions(ctx, api, request, d.Page().Rows[:1]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// loadOpeningPlans is loadPlans for a page's opening year. A chosen period within one year stays.
-func (in *TerritoryInput) loadOpeningPlans(ctx context.Context, api TerritoryQueries) (err error) {
-	r := in.unworded()
-	departments := r.departments()
+// loadOpeningPlans returns the report on the plans of some departments in a page's opening year. A chosen period within
+// one year stays.
+func (r report) loadOpeningPlans(s *tabs.Selection, departments []firstpagetext.Department) (report, error) {
 	years := r.yearsWithDecisions(departments, eventv1.Matter_MATTER_PLANS)
-	if len(years) == 0 || in.isWithinOneYear() || len(r.regions(departments)) > 1 {
-		return in.loadPlans(ctx, api)
-	}
+	listing := report{r.Locale, r.input}
+	listing.input.Filter = proto.CloneOf(r.input.Filter)
+	period := listing.input.Filter.Period
 
-	var ids []string
+	// It names the departments, because one may have been in another region in that year.
+	period.Only, period.Regions = nil, nil
 	for _, d := range departments {
-		ids = append(ids, d.ID)
-	}
-	year, ofYear := r.openingYear(years).Year, *in
-	span := yearSpan{year, year}
-	ofYear.From, ofYear.To = span.days()
-	ofYear.Filter = proto.CloneOf(in.Filter)
-	span.limitTo(ofYear.Filter.Period, ids)
-	if ofYear.MainResults, err = api.ListHeadlines(ctx, headlinesRequest(ofYear.Filter)); err != nil {
-		return err
+		period.Only = append(period.Only, d.ID)
 	}
 
-	in.ofOpeningYear = &ofYear
-	return ofYear.loadPlans(ctx, api)
+	if len(years) > 0 && !r.input.isWithinOneYear() {
+		year := r.openingYear(years).Year
+		start := time.Date(int(year), time.January, 1, 0, 0, 0, 0, italy.Zone)
+		period.From, period.To = timestamppb.New(start), timestamppb.New(start.AddDate(1, 0, 0))
+		listing.input.From, listing.input.To = daysOf(&apiv1.YearSpan{First: year, Last: year})
+	}
+
+	request := &apiv1.GetFactsRequest{Quoted: apiv1.QuotedDecisions_QUOTED_DECISIONS_LATEST_PLANS}
+	err := listing.input.load(s.Context(), rpc.Queries{API: s.API}, request)
+	return listing, err
 }
 
-// reportedDecisions asks for the decisions of one department, as its report has them.
-func reportedDecisions(filter *apiv1.ListRoleLedgerRequest, workspace string) *apiv1.ListEvaluatedDecisionsRequest {
-	request := decisionsRequest(filter)
-	request.Workspace = workspace
-	asInOwnReport(request.Period)
-	return request
-}
-
-// openingPlans lists what loadOpeningPlans has loaded of some departments, and links to the other years.
-func (r territoryReport) openingPlans(departments []firstpagetext.Department) doc.Block {
-	listing := r
-	if r.input.ofOpeningYear != nil {
-		listing = newTerritoryReport(r.Locale, *r.input.ofOpeningYear)
-	}
-	listed := slices.DeleteFunc(listing.departments(), func(d firstpagetext.Department) bool {
-		return !slices.ContainsFunc(departments, func(shown firstpagetext.Department) bool { return shown.ID == d.ID })
-	})
-
+// plansSection lists the plans, and links to those of the other years.
+func (r report) plansSection() doc.Block {
 	rest := r.Link("page/region-plans-all", addresses{r.input.links}.matter(eventv1.Matter_MATTER_PLANS))
-	return doc.NewSection("plans", r.Plain("page/region-plans-in", "period", listing.shortPeriod()),
-		append(listing.plansByDepartment(listed), doc.Block{Link: &rest})...)
+	return doc.NewSection("plans", r.Plain("page/region-plans-in", "period", r.shortPeriod()),
+		append(r.plansByDepartment(r.departments()), doc.Block{Link: &rest})...)
 }
 
-func (r territoryReport) plansByDepartment(departments []firstpagetext.Department) (sections []doc.Block) {
+func (r report) plansByDepartment(departments []firstpagetext.Department) (sections []doc.Block) {
 	for i, d := range departments {
 		if d.Headline != nil {
 			sections = append(sections, doc.NewSection("plans-"+doc.Itoa(i), doc.UserText(typed.Line(d.Name)), r.plans(d)...))
@@ -102,14 +67,14 @@ func (r territoryReport) plansByDepartment(departments []firstpagetext.Departmen
 	return sections
 }
 
-// plans falls back on the public wordings, which are all that a signed file or a token for figures has.
-func (r territoryReport) plans(d firstpagetext.Department) (blocks []doc.Block) {
+// plans falls back on the public wordings, which are all that a signed file has.
+func (r report) plans(d firstpagetext.Department) (blocks []doc.Block) {
 	row := d.Page().Rows[0]
 	if row.Decisions == 0 {
 		return []doc.Block{r.Note("page/region-no-plans")}
 	}
 
-	figures := overview.Figures{Words: r.words(), Decisions: r.input.plans[d.ID], Links: overview.Links{Decision: r.planAddress}}
+	figures := overview.Figures{Words: r.words(), Decisions: r.input.factsOf(d.ID).GetDecisions(), Links: overview.Links{Decision: r.rowAddress}}
 	rows := figures.Rows(row)
 	var notes []string
 	if len(figures.Decisions) == 0 {
@@ -130,12 +95,4 @@ func (r territoryReport) plans(d firstpagetext.Department) (blocks []doc.Block) 
 		blocks = append(blocks, doc.Note(strings.Join(notes, " ")))
 	}
 	return append(blocks, r.withheldRolesNote(figures.Decisions)...)
-}
-
-// planAddress keeps the record of an earlier day only if the reader chose one. A report pins its instant by itself.
-func (r territoryReport) planAddress(d *apiv1.DecisionRoles) string {
-	if query := r.input.links.Query; !query.Has("asOf") && !query.Has("knownAt") {
-		return doc.DecisionAddress(d.Workspace, doc.FullID(d))
-	}
-	return r.rowAddress(d)
 }

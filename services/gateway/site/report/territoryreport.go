@@ -10,9 +10,9 @@ import (
 
 // TerritoryDocument returns a territory's report. A department that was asked for by itself gets the report of a
 // department, because one on another server has no other.
-func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
+func TerritoryDocument(loc doc.Locale, input Input) doc.Document {
 	input.smallCells = largestThreshold(input.Departments...)
-	r := territoryReport{report{loc, input.Input}, input}
+	r := report{loc, input}
 	departments := r.departments()
 
 	content := paper{
@@ -21,12 +21,12 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	basis := sentences(r.Say("page/overview-source"), r.words().Uncounted(pagesOf(departments)...))
 
 	var furtherLimits []doc.Line
-	if input.IsOneDepartment && len(departments) == 1 {
+	if input.isOneDepartment && len(departments) == 1 {
 		d := departments[0]
 		content.kind, furtherLimits = r.Say("page/report"), []doc.Line{r.limitOfAttendance()}
 		proposals := firstpagetext.ProposalsInTerritoryReport(d.Page().GetProposals())
 		content.summary, content.concerns = r.departmentSummary(d, proposals), r.departmentConcerns(d)
-		content.details = r.departmentDetails(d, r.linksOf(d.ID), r.cautionsByKind())
+		content.details = r.departmentDetails(d, r.linksOf(d.ID), r.listCountedCautions())
 		if signed := r.words().Signed(d); signed != "" {
 			content.summary = slices.Insert(content.summary, 1, doc.Note(sentences(signed+".", r.words().Gap(d))))
 		}
@@ -35,8 +35,9 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 			content.kind += " · " + r.Say("page/report-chosen-departments")
 		}
 		counted := tallyOf(departments)
+		r.input.keepYearsOn(counted.matter)
 		content.summary, content.survey, content.details = r.summary(counted), r.besideSurvey(), r.picture(counted)
-		content.concerns = r.territoryConcerns(counted, roomBelow(content.summary))
+		content.concerns = r.territoryConcerns(departments)
 	}
 
 	if len(content.survey) > 0 {
@@ -47,7 +48,7 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	return r.paperDocument(content)
 }
 
-func (r territoryReport) summary(t tally) []doc.Block {
+func (r report) summary(t tally) []doc.Block {
 	if len(t.departments) == 0 {
 		return []doc.Block{r.Empty("page/region-no-departments")}
 	}
@@ -60,11 +61,10 @@ func (r territoryReport) summary(t tally) []doc.Block {
 }
 
 // decisiveWithCaution keeps departments that only look decisive from flattering the total unnoticed.
-func (r territoryReport) decisiveWithCaution(t tally) string {
+func (r report) decisiveWithCaution(t tally) string {
 	var n uint32
-	years := r.yearsWithDecisions(t.departments, t.matter)
 	for _, d := range t.departments {
-		if len(r.rowCautions(yearRow{department: d.ID, matter: t.matter}, years)) > 0 {
+		if len(r.input.factsOf(d.ID).GetCautions()) > 0 {
 			decisive, _ := d.WithRole(t.matter, string(evidence.WordDecisive)).Number()
 			n += uint32(decisive)
 		}
@@ -89,7 +89,7 @@ func (r report) contradictedIn(departments []firstpagetext.Department) string {
 	return count + ": " + r.List(names) + "."
 }
 
-func (r territoryReport) picture(t tally) []doc.Block {
+func (r report) picture(t tally) []doc.Block {
 	if len(t.departments) == 0 {
 		return nil
 	}
@@ -111,7 +111,7 @@ func (r territoryReport) picture(t tally) []doc.Block {
 	notes := []string{
 		r.Say("page/report-covers", "n", len(t.departments)), r.Say("page/report-order"), r.Say("page/years-under-name"),
 	}
-	if len(r.input.RemoteDepartments) > 0 {
+	if len(r.input.facts.GetReceived()) > 0 {
 		notes = append(notes, r.Say("page/overview-withheld"))
 	}
 	title := r.Plain("page/report-by-department", "on", r.on(t))

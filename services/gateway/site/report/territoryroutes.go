@@ -15,7 +15,7 @@ func showTerritoryReport(r *site.Request) error {
 	}
 
 	document := TerritoryDocument(r.Locale(), input)
-	document.Actions = newTerritoryReport(r.Locale(), input).reportActions()
+	document.Actions = report{r.Locale(), input}.reportActions()
 	return r.Show(http.StatusOK, document)
 }
 
@@ -26,27 +26,28 @@ func downloadTerritoryReport(extension string) site.Handler {
 			return err
 		}
 
-		named, names := newTerritoryReport(r.Locale(), input), []string{input.Name}
-		if input.IsOneDepartment {
-			named.report.input.Workspace = input.Departments[0]
+		named, names := report{r.Locale(), input}, []string{input.Name}
+		if input.isOneDepartment {
+			named.input.Workspace = input.Departments[0]
 			names = named.namesInFile()
 		}
 		return r.DownloadDocument(named.fileName(names...), extension, TerritoryDocument(r.Locale(), input))
 	}
 }
 
-func loadTerritoryReport(r *site.Request) (TerritoryInput, error) {
+func loadTerritoryReport(r *site.Request) (Input, error) {
 	filter, place, err := r.Files.ParseTerritoryRequest(r.Request)
 	if err != nil {
-		return TerritoryInput{}, err
+		return Input{}, err
 	}
 
 	AsPublished(filter.Period)
 	query := r.URL.Query()
 	links := tabs.Links{Place: place.Code, Query: query}.With("ws", query.Get("departments")).Without("departments", "place", "lang")
-	input := newTerritoryInput(r.Locale(), newInput(links, filter), place)
+	input := newInput(links, filter)
+	input.setPlace(r.Locale(), place)
 	input.Version = r.API.Version
 
-	err = input.LoadReport(r.Context(), rpc.Queries{API: r.API})
+	err = input.LoadTerritoryReport(r.Context(), rpc.Queries{API: r.API})
 	return input, err
 }

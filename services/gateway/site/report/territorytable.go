@@ -22,29 +22,37 @@ const (
 	inTerminal
 )
 
-func (r territoryReport) overview(departments []firstpagetext.Department, matter eventv1.Matter) []doc.Block {
+func (r report) overview(departments []firstpagetext.Department, matter eventv1.Matter) []doc.Block {
 	if len(departments) == 0 {
 		return []doc.Block{r.Empty("page/region-no-departments")}
 	}
 
 	blocks, regions := r.visitsWarning(departments), r.regions(departments)
-	if years := r.yearsWithDecisions(departments, matter); len(years) > 0 {
+	years := r.yearsWithDecisions(departments, matter)
+	if len(years) > 0 {
 		blocks = append(blocks, r.yearsOverview(regions, matter, years, r.cellKey())...)
 		blocks = append(blocks, doc.Note(sentences(r.Say("page/years-under-name"), r.fileNotes(departments))))
 	} else {
 		note := doc.Note(r.Say("page/years-none", "on", r.words().OnOf(matter, len(departments))))
 		blocks = append(blocks, r.numbersSection(departments, onScreen, note, r.keyOfPeriod(departments)))
 	}
-	file := r.Link("page/departments-as-csv", r.input.links.With("lang", string(r.Locale)).Page(departmentsFile))
-	blocks = append(blocks, doc.Block{Link: &file})
-
-	if len(regions) == 1 && matter == eventv1.Matter_MATTER_PLANS { // otherwise the page of each region has the plans
-		blocks = append(blocks, r.openingPlans(departments))
-	}
-	return blocks
+	return append(blocks, r.tableFiles(years))
 }
 
-func (r territoryReport) overviewInTerminal(departments []firstpagetext.Department) []doc.Block {
+// tableFiles offers a file for each year that the table has, and one for the chosen period. Each link names its period.
+func (r report) tableFiles(years []*apiv1.YearCounts) doc.Block {
+	links := r.input.links.With("lang", string(r.Locale))
+	var files []doc.Piece
+	for _, year := range years {
+		if doc.Itoa(year.Year) != r.input.calendarYear() {
+			files = append(files, doc.Piece{Text: r.yearName(year), Href: links.InYear(int(year.Year)).Page(departmentsFile)})
+		}
+	}
+	files = append(files, doc.Piece{Text: r.shortPeriod(), Href: links.Page(departmentsFile)})
+	return doc.Paragraph(append(doc.Plain(r.Say("page/departments-as-csv")+":"), joinLinks(files)...))
+}
+
+func (r report) overviewInTerminal(departments []firstpagetext.Department) []doc.Block {
 	if len(departments) == 0 {
 		return []doc.Block{r.Empty("page/region-no-departments")}
 	}
@@ -70,11 +78,11 @@ func pagesOf(departments []firstpagetext.Department) (pages []*apiv1.FirstPage) 
 	return pages
 }
 
-func (r territoryReport) keyOfPeriod(departments []firstpagetext.Department) doc.Block {
+func (r report) keyOfPeriod(departments []firstpagetext.Department) doc.Block {
 	return r.cellKey(firstpagetext.Parts(pagesOf(departments)...)...)
 }
 
-func (r territoryReport) visitsWarning(departments []firstpagetext.Department) []doc.Block {
+func (r report) visitsWarning(departments []firstpagetext.Department) []doc.Block {
 	var headlines []*apiv1.Headline
 	for _, d := range departments {
 		if d.Headline != nil {
@@ -89,7 +97,7 @@ func (r territoryReport) visitsWarning(departments []firstpagetext.Department) [
 
 // numbersSection has the tables of all matters, after some opening blocks. They have the cautions unless a table of
 // years does.
-func (r territoryReport) numbersSection(departments []firstpagetext.Department, medium medium, blocks ...doc.Block) doc.Block {
+func (r report) numbersSection(departments []firstpagetext.Department, medium medium, blocks ...doc.Block) doc.Block {
 	withCautions := medium == onScreen || len(r.yearsWithDecisions(departments, eventv1.Matter_MATTER_PLANS)) == 0
 	for _, region := range r.regions(departments) {
 		table := r.departmentsTable(region.departments, withCautions)
@@ -107,7 +115,7 @@ func (r territoryReport) numbersSection(departments []firstpagetext.Department, 
 	return doc.NewSection("departments", r.Plain("page/region-n-departments", "n", len(departments)), blocks...)
 }
 
-func (r territoryReport) fileNotes(departments []firstpagetext.Department) string {
+func (r report) fileNotes(departments []firstpagetext.Department) string {
 	var notes []string
 	if slices.ContainsFunc(departments, func(d firstpagetext.Department) bool { return !d.SignedAt.IsZero() }) {
 		notes = append(notes, r.Say("page/overview-withheld"))
@@ -118,7 +126,7 @@ func (r territoryReport) fileNotes(departments []firstpagetext.Department) strin
 	return sentences(notes...)
 }
 
-func (r territoryReport) inRegion(region region, table doc.Block, medium medium) doc.Block {
+func (r report) inRegion(region region, table doc.Block, medium medium) doc.Block {
 	switch {
 	case region.code == "":
 		return table
@@ -128,7 +136,7 @@ func (r territoryReport) inRegion(region region, table doc.Block, medium medium)
 	return doc.NewSection("region-"+region.code, doc.Plain(r.regionTitle(region)), table)
 }
 
-func (r territoryReport) departmentsTable(departments []firstpagetext.Department, withCautions bool) *doc.Table {
+func (r report) departmentsTable(departments []firstpagetext.Department, withCautions bool) *doc.Table {
 	matters := decision.Matters()
 	table := r.mattersTable("page/territory-department", matters)
 	table.Caption, table.Class = r.Say("page/region-table")+" · "+r.period(), table.Class+" departments"
@@ -138,7 +146,7 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 	for _, d := range departments {
 		name := stacked(r.nameCell(d), r.furtherFacts(d))
 		if withCautions {
-			name = stacked(name, r.cautionsOf(yearRow{department: d.ID}, nil))
+			name = stacked(name, r.cautionsCell(d.ID))
 		}
 		if d.Headline == nil {
 			lacking := slices.Repeat([]doc.Line{quiet(words.Figure(firstpagetext.Figure{}))}, len(table.Columns)-1)
@@ -152,7 +160,7 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 	return table
 }
 
-func (r territoryReport) proposedCell(d firstpagetext.Department) doc.Line {
+func (r report) proposedCell(d firstpagetext.Department) doc.Line {
 	cell, counts := r.proposalsCell(d), d.Counts()
 	if counts.Proposed.IsNumber() && !counts.Proposed.IsZero() {
 		cell = stacked(cell, r.Plain("page/region-cell-adopted", "count", r.words().Figure(counts.Adopted)))
@@ -160,7 +168,7 @@ func (r territoryReport) proposedCell(d firstpagetext.Department) doc.Line {
 	return cell
 }
 
-func (r territoryReport) recordCell(counts firstpagetext.Counts) doc.Line {
+func (r report) recordCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Decisions.IsZero() {
 		return quiet(r.Say("page/first-word-nothing"))
 	}
@@ -168,10 +176,10 @@ func (r territoryReport) recordCell(counts firstpagetext.Counts) doc.Line {
 }
 
 // furtherFacts has the lines of a department's overview that the table has no number for.
-func (r territoryReport) furtherFacts(d firstpagetext.Department) doc.Line {
+func (r report) furtherFacts(d firstpagetext.Department) doc.Line {
 	words := r.words().AsOf(d)
 	facts := slices.DeleteFunc([]string{
-		words.Gap(d), overview.LostVotes(r.Locale, d.Headline), words.PeersDecided(d.Page()).String(),
+		words.Gap(d), overview.LostVotes(r.Locale, r.input.factsOf(d.ID).GetCautions()), words.PeersDecided(d.Page()).String(),
 		words.WithoutAnswer(d.Page()).String(),
 	}, func(fact string) bool { return fact == "" })
 	return quiet(strings.Join(facts, " "))

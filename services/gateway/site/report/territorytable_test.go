@@ -15,7 +15,7 @@ import (
 )
 
 func headlineOf(id, kind string) *apiv1.Headline {
-	headline := departmentWith("Not for the region", 1, kind).MainResults.Headlines[0]
+	headline := departmentWith("Not for the region", 1, kind).facts.Counts.Headlines[0]
 	headline.Workspace, headline.Name = id, id
 	return headline
 }
@@ -27,13 +27,13 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 	quoted := headlineOf("èboli", "consultative")
 	quoted.PublicPlans = []*apiv1.Quote{{Wording: "A <b>coffee</b> machine", At: march}}
 	input.Filter = &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{From: march}}
-	input.MainResults = &apiv1.ListHeadlinesResponse{
+	input.facts = factsWith(&apiv1.ListHeadlinesResponse{
 		Headlines: []*apiv1.Headline{headlineOf("Zocca", "decisive"), quoted, {Workspace: "old", Name: "Fermo"}},
 		LeftOut:   []*apiv1.ReceivedDepartment{{Id: "silent", Name: "Alba", AsOf: &timestamppb.Timestamp{}}},
-	}
+	})
 
-	r := newTerritoryReport("en", input)
-	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0])})
+	r := report{"en", input}
+	screen := doctest.HTML(t, "en", doc.Document{Blocks: append(r.overview(r.departments(), decision.Matters()[0]), r.plansSection())})
 	doctest.WantTexts(t, "screen", screen, "“A &lt;b&gt;coffee", `href="/w/Zocca/audit"`)
 	var terminal strings.Builder
 	doctest.Want(t, "error", doc.Text(&terminal, TerritoryOverview("en", input)), nil)
@@ -42,7 +42,7 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 	doctest.WantNoTexts(t, "screen", screen, "14 (total withheld)")
 
 	for name, page := range map[string]string{"screen": screen, "terminal": terminal.String()} {
-		doctest.WantTexts(t, name, page, "Consultative in 6", "Still waiting: 5", "made a request or gave a view",
+		doctest.WantTexts(t, name, page, "Consultative in 6", "5 requests", "made a request or gave a view",
 			"Contradicted at a visit", "not in the file", "File without matters",
 			"It has sent nothing", "Decisions listed: 1 of 6")
 		doctest.WantNoTexts(t, name, page, "Confirmed", "Not for the region", "Paola Neri", "Two seats")
@@ -55,14 +55,14 @@ func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
-	input.links.Place, input.Departments, input.MainResults = "", nil, &apiv1.ListHeadlinesResponse{}
+	input.links.Place, input.Departments, input.facts = "", nil, factsWith(&apiv1.ListHeadlinesResponse{})
 	for n := range 135 {
 		id := fmt.Sprint("DSM ", n)
 		input.Departments = append(input.Departments, &apiv1.WorkspaceView{Id: id, RegionCode: fmt.Sprintf("%02d", n%20+1)})
-		input.MainResults.Headlines = append(input.MainResults.Headlines, headlineOf(id, "consultative"))
+		input.facts.Counts.Headlines = append(input.facts.Counts.Headlines, headlineOf(id, "consultative"))
 	}
 
-	r := newTerritoryReport("en", input)
+	r := report{"en", input}
 	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0])})
 	doctest.WantTexts(t, "screen", screen, "135 departments", "Umbria: 7 departments", "DSM 134")
 	doctest.Want(t, "folded regions", strings.Count(screen, `<details class="rest">`), 20)
@@ -75,8 +75,7 @@ func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 	headline := headlineOf("a", "consultative")
 	headline.PublicPlans = []*apiv1.Quote{{Wording: "First plan", At: march}, {Wording: "Second plan", At: march}}
 	input := sampleTerritory()
-	input.plans = map[string][]*apiv1.EvaluatedDecision{}
-	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
+	input.isOneDepartment, input.facts = true, factsWith(&apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}})
 
 	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "report", page, "consultative in 6 of 6", "“Second plan”")

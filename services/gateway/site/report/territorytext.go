@@ -12,12 +12,12 @@ import (
 
 // yearsInTerminal is yearsOverview in the order in which scripts find it: the facts follow each name, and the totals the
 // departments.
-func (r territoryReport) yearsInTerminal(regions []region, matter eventv1.Matter, years []*apiv1.YearCounts, key doc.Block) doc.Block {
+func (r report) yearsInTerminal(regions []region, matter eventv1.Matter, years []*apiv1.YearCounts, key doc.Block) doc.Block {
 	blocks := []doc.Block{key}
 	for _, region := range regions {
 		rows := r.yearRows(region.departments, matter)
 		for i, d := range region.departments {
-			rows[i].heading = stacked(rows[i].heading, r.cautionsOf(rows[i], years), quiet(r.openWaits(d)), r.cameAndProposed(d))
+			rows[i].heading = stacked(rows[i].heading, r.cautionsCell(d.ID), quiet(r.openWaits(d)), r.cameAndProposed(d))
 		}
 
 		table := r.yearsTable("page/territory-department", rows, years)
@@ -32,7 +32,7 @@ func (r territoryReport) yearsInTerminal(regions []region, matter eventv1.Matter
 	return doc.NewSection("years", r.Plain("page/years-on", "on", r.words().On(matter)), blocks...)
 }
 
-func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
+func (r report) cameAndProposed(d firstpagetext.Department) doc.Line {
 	if gap := r.gapInYears(d); doc.PlainText(gap) != "" {
 		return gap
 	}
@@ -47,14 +47,14 @@ func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
 }
 
 // addAttendance inserts the second column of the terminal's table, which has a row for each department.
-func (r territoryReport) addAttendance(table *doc.Table, departments []firstpagetext.Department) {
+func (r report) addAttendance(table *doc.Table, departments []firstpagetext.Department) {
 	table.Columns = slices.Insert(table.Columns, 1, r.Say("page/region-came"))
 	for i, d := range departments {
 		table.Rows[i] = slices.Insert(table.Rows[i], 1, r.cameCell(d.Counts()))
 	}
 }
 
-func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
+func (r report) cameCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Decisions.IsZero() {
 		return quiet(r.Say("page/not-known"))
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // yearsOverview opens a territory with one matter of its departments: a sentence, the totals, and a table for each region.
-func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, years []*apiv1.YearCounts, key doc.Block) []doc.Block {
+func (r report) yearsOverview(regions []region, matter eventv1.Matter, years []*apiv1.YearCounts, key doc.Block) []doc.Block {
 	var all []yearRow
 	var departments []firstpagetext.Department
 	var blocks []doc.Block
@@ -58,14 +58,14 @@ func (r report) openingSentence(t tally, years []*apiv1.YearCounts) doc.Block {
 	return doc.Block{Para: &doc.Para{Line: sentence, Class: "lead"}}
 }
 
-func (r territoryReport) yearRows(departments []firstpagetext.Department, matter eventv1.Matter) (rows []yearRow) {
+func (r report) yearRows(departments []firstpagetext.Department, matter eventv1.Matter) (rows []yearRow) {
 	for _, d := range departments {
 		rows = append(rows, yearRow{heading: r.nameCell(d), department: d.ID, matter: matter, links: r.linksOf(d.ID)})
 	}
 	return rows
 }
 
-func (r territoryReport) regionYears(region region, table doc.Block) doc.Block {
+func (r report) regionYears(region region, table doc.Block) doc.Block {
 	if region.code == "" {
 		return table
 	}
@@ -73,7 +73,7 @@ func (r territoryReport) regionYears(region region, table doc.Block) doc.Block {
 }
 
 // pictureTable takes a row for each department, in the same order. A report also has the period's roles in words.
-func (r territoryReport) pictureTable(departments []firstpagetext.Department, rows []yearRow, years []*apiv1.YearCounts) doc.Block {
+func (r report) pictureTable(departments []firstpagetext.Department, rows []yearRow, years []*apiv1.YearCounts) doc.Block {
 	block, period := r.yearsTable("page/territory-department", rows, years), r.shortPeriod()
 	table := block.Table
 	table.Class += " with-facts"
@@ -89,7 +89,7 @@ func (r territoryReport) pictureTable(departments []firstpagetext.Department, ro
 			}
 			table.Rows[i] = append(table.Rows[i], r.rolesCell(d, rows[i].matter))
 		}
-		notes := stacked(r.cautionsOf(rows[i], years), quiet(r.openWaits(d)), r.gapInYears(d))
+		notes := stacked(r.cautionsCell(d.ID), quiet(r.openWaits(d)), r.gapInYears(d))
 		table.Rows[i] = append(table.Rows[i], r.proposalsCell(d), notes)
 	}
 	return block
@@ -104,7 +104,7 @@ func dropRepeatedCaption(lastYear doc.Line, ofPeriod []*apiv1.RowPart) {
 
 var spaceBeforeNumber = regexp.MustCompile(` (\d)`)
 
-func (r territoryReport) rolesCell(d firstpagetext.Department, matter eventv1.Matter) doc.Line {
+func (r report) rolesCell(d firstpagetext.Department, matter eventv1.Matter) doc.Line {
 	switch parts := firstpagetext.PartsOn(matter, d.Page()); {
 	case d.Headline == nil:
 		return quiet(r.Say("page/region-figure-not-in-file"))
@@ -116,14 +116,14 @@ func (r territoryReport) rolesCell(d firstpagetext.Department, matter eventv1.Ma
 }
 
 // linksOf returns nil for a department on another server, which has no tabs here.
-func (r territoryReport) linksOf(id string) *tabs.Links {
+func (r report) linksOf(id string) *tabs.Links {
 	if r.isRemote(id) {
 		return nil
 	}
 	return new(r.input.links.InDepartment(id))
 }
 
-func (r territoryReport) nameCell(d firstpagetext.Department) doc.Line {
+func (r report) nameCell(d firstpagetext.Department) doc.Line {
 	name := stacked(doc.Line{{Text: typed.Line(d.Name), Href: r.departmentAddress(d.ID)}}, quiet(r.words().Signed(d)))
 	if slices.ContainsFunc(d.Page().GetVisits(), firstpagetext.Contradicts) {
 		return stacked(name, doc.Strong(r.Say("page/region-contradicted")))
@@ -132,15 +132,11 @@ func (r territoryReport) nameCell(d firstpagetext.Department) doc.Line {
 }
 
 func (r report) openWaits(d firstpagetext.Department) string {
-	waits, isOwn := r.input.ownWaits[d.ID]
-	if !isOwn {
-		waits = firstpagetext.KnownWaits(d.Page())
-	}
-	return r.words().AsOf(d).OpenWaits(waits)
+	return r.words().AsOf(d).OpenWaits(d.Page())
 }
 
 // gapInYears is empty for a file that lacks only the chosen period, because it can still have the years.
-func (r territoryReport) gapInYears(d firstpagetext.Department) doc.Line {
+func (r report) gapInYears(d firstpagetext.Department) doc.Line {
 	if d.Gap == firstpagetext.NotInFile {
 		return nil
 	}
@@ -148,7 +144,7 @@ func (r territoryReport) gapInYears(d firstpagetext.Department) doc.Line {
 }
 
 // proposalsCell counts only the items with a known proposer, so that one item without cannot hide a share of zero.
-func (r territoryReport) proposalsCell(d firstpagetext.Department) doc.Line {
+func (r report) proposalsCell(d firstpagetext.Department) doc.Line {
 	if items := d.Page().GetProposals(); r.input.isReport() && firstpagetext.ProposalsInTerritoryReport(items) != items {
 		return r.Plain("page/region-figure-withheld")
 	}

@@ -22,9 +22,9 @@ func (r report) textWriter() headlinetext.Writer {
 }
 
 func (r report) words() firstpagetext.Writer {
-	writer := overview.NewWriter(r.Locale, r.input.MainResults, r.input.From)
+	writer := overview.NewWriter(r.Locale, r.input.counts(), r.input.From)
 	writer.Groups, writer.Broad = overview.GroupTitles(r.input.Workspace), r.input.Who == evidence.Broad
-	writer.Now, writer.SmallCells = r.input.AsOf.AsTime(), r.input.smallCells
+	writer.Now, writer.SmallCells = r.input.asOf().AsTime(), r.input.smallCells
 	return writer
 }
 
@@ -117,7 +117,7 @@ func (r report) regionName(code string) string {
 }
 
 func (r report) headline() *apiv1.Headline {
-	if headlines := r.input.MainResults.GetHeadlines(); len(headlines) == 1 {
+	if headlines := r.input.counts().GetHeadlines(); len(headlines) == 1 {
 		return headlines[0]
 	}
 	return nil
@@ -126,9 +126,9 @@ func (r report) headline() *apiv1.Headline {
 // dateLines renders the date of the report's data, so that two printouts of the same report can be told apart.
 func (r report) dateLines() []doc.Block {
 	// The report is dated by the time up to which the event log was read (KnownAt), or else by its cut-off.
-	reportDay := r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))
+	reportDay := r.Date(cmp.Or(r.input.counts().GetKnownAt(), r.input.asOf()))
 	blocks := []doc.Block{r.Note("page/report-date", "day", reportDay)}
-	if asOf := r.Date(r.input.AsOf); asOf != reportDay {
+	if asOf := r.Date(r.input.asOf()); asOf != reportDay {
 		blocks[0] = r.Note("page/report-date-as-of", "day", reportDay, "as_of", asOf)
 	}
 

@@ -3,6 +3,8 @@ package report
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/decision"
@@ -30,10 +32,6 @@ type yearRow struct {
 	captionsSquares bool
 }
 
-func rowOfPlans(department string) yearRow {
-	return yearRow{department: department, matter: eventv1.Matter_MATTER_PLANS}
-}
-
 // in returns nil if the department's signed file does not have the year.
 func (row yearRow) in(year *apiv1.YearCounts) *apiv1.YearRow {
 	for _, counted := range year.Rows {
@@ -44,9 +42,23 @@ func (row yearRow) in(year *apiv1.YearCounts) *apiv1.YearRow {
 	return nil
 }
 
+// keepYearsOn leaves the latest years with decisions on one matter, and only that matter's rows.
+func (in *Input) keepYearsOn(matter eventv1.Matter) {
+	var kept []*apiv1.YearCounts
+	for _, year := range in.counts().GetYears() {
+		rows := slices.DeleteFunc(slices.Clone(year.Rows), func(row *apiv1.YearRow) bool { return row.Matter != matter })
+		if slices.ContainsFunc(rows, func(row *apiv1.YearRow) bool { return len(row.Parts) > 0 }) {
+			kept = append(kept, &apiv1.YearCounts{Year: year.Year, Rows: rows})
+		}
+	}
+
+	in.facts = proto.CloneOf(in.facts)
+	in.facts.Counts.Years = kept[max(0, len(kept)-latestYears):]
+}
+
 // yearsWithDecisions returns the years in which one of the departments decided on a matter.
 func (r report) yearsWithDecisions(departments []firstpagetext.Department, matter eventv1.Matter) []*apiv1.YearCounts {
-	return slices.DeleteFunc(slices.Clone(r.input.MainResults.GetYears()), func(year *apiv1.YearCounts) bool {
+	return slices.DeleteFunc(slices.Clone(r.input.counts().GetYears()), func(year *apiv1.YearCounts) bool {
 		return !slices.ContainsFunc(departments, func(d firstpagetext.Department) bool {
 			return len(yearRow{department: d.ID, matter: matter}.in(year).GetParts()) > 0
 		})
@@ -80,7 +92,7 @@ func (r report) nameOfYear(year string) string {
 }
 
 func (r report) hasEnded(year string) bool {
-	return year < doc.Itoa(r.input.AsOf.AsTime().In(italy.Zone).Year())
+	return year < doc.Itoa(r.input.asOf().AsTime().In(italy.Zone).Year())
 }
 
 func (r report) yearCell(row yearRow, year *apiv1.YearCounts) doc.Line {
@@ -110,7 +122,7 @@ func (r report) yearByYear(department string, matters []eventv1.Matter, links *t
 			heading: doc.Plain(r.words().Title(matter)), department: department, matter: matter, links: links, captionsSquares: true,
 		})
 	}
-	for years := range slices.Chunk(r.input.MainResults.GetYears(), maxYearColumns) {
+	for years := range slices.Chunk(r.input.counts().GetYears(), maxYearColumns) {
 		tables = append(tables, r.yearsTable("page/filter-matter", rows, years))
 	}
 	return tables

@@ -45,8 +45,8 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 
 	const plans = eventv1.Matter_MATTER_PLANS
 	input, local := sampleTerritory(), headlineOf("a", "decisive")
-	local.Cautions = []*apiv1.Caution{{Code: "few_users"}, {Code: "decided_alone", FollowedGroup: true}}
-	input.To, input.MainResults = "2026-12-31", &apiv1.ListHeadlinesResponse{
+	local.Cautions = []*apiv1.Caution{{Code: "few_users"}}
+	input.To, input.facts = "2026-12-31", factsWith(&apiv1.ListHeadlinesResponse{
 		Headlines: []*apiv1.Headline{local}, LeftOut: []*apiv1.ReceivedDepartment{{Id: "b"}},
 		Years: []*apiv1.YearCounts{
 			{Year: 2024, Rows: []*apiv1.YearRow{{Workspace: "unlisted", Matter: plans, Parts: adviceWith(1)}}},
@@ -55,31 +55,31 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 			}},
 			{Year: 2026, Rows: []*apiv1.YearRow{{Workspace: "a", Matter: plans, Parts: adviceWith(1)}}},
 		},
-	}
+	})
 
 	var text strings.Builder
 	doctest.Want(t, "error", doc.Text(&text, TerritoryOverview("en", input)), nil)
 	doctest.WantTexts(t, "terminal", strings.Join(strings.Fields(text.String()), " "),
 		"Decisions on the department's plans Decisive: the minutes count",
-		"Caution for 2026: Few of those who decided were service users. · A request has waited",
+		"Caution for 2026: Few of those who decided were service users. · 5 requests",
 		"2025 No decision counted 2026 (so far) Consultative in 3, No say in 1 · 2 without",
 		"Cautions: not in the file · Service users among those present: not in the file. Items that they proposed: not in the file.",
 		"2025 Decisive in 2 · What came of it: not in the file",
 		"2026 (so far) not in the file", "Total 2025 Decisive in 2 · What came of 2 decisions is not in the file.",
 		"2 without an answer, 1 refused · 1 department is missing.")
 
-	r := newTerritoryReport("en", input)
+	r := report{"en", input}
 	page := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), plans)})
 	doctest.WantTexts(t, "page", page, "/w/a/audit/decisions?from=2026-01-01&amp;matter=plans&amp;to=2026-12-31")
 	doctest.WantNoTexts(t, "page", page, "/w/b/", `<details class="rest">`, "sign-counts", "who came")
 	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the plans of 1 department of 2 was "+
 		"<strong>decisive in 6 of 6 decisions</strong>. 1 department is missing.",
-		"Items proposed by service users (2026)", "or not in the file", "/departments.csv",
+		"Items proposed by service users (2026)", "the result is not in the file", "/departments.csv",
 		`<tbody role="rowgroup">`+"\n"+`<tr role="row"><th scope="row" role="rowheader">Total<`)
 }
 
-func openingOf(input TerritoryInput) string {
-	r := newTerritoryReport("en", input)
+func openingOf(input Input) string {
+	r := report{"en", input}
 	return doc.PlainText(r.overview(r.departments(), eventv1.Matter_MATTER_PLANS)[0].Para.Line)
 }
 
@@ -87,7 +87,7 @@ func TestOpeningCountsTheDepartmentsThatDecided(t *testing.T) {
 	t.Parallel()
 
 	alba, fermo := departmentIn("Alba", advised(1, "done")), departmentIn("Fermo", advised(2, "done"))
-	for want, input := range map[string]TerritoryInput{
+	for want, input := range map[string]Input{
 		"2 departments": yearOf(alba, fermo), "2 of 3 departments": yearOf(alba, fermo, departmentIn("Zocca")),
 	} {
 		want = "In 2025, the role of service users on the plans of " + want + " was consultative in 3 of 3 decisions."
@@ -108,7 +108,7 @@ func TestOpeningFollowsTheChosenPeriod(t *testing.T) {
 		"These figures are not available for 1 department.":          {Workspace: "Alba"},
 	} {
 		input := yearOf(departmentIn("Alba", advised(9, "done")))
-		input.From, input.To, input.MainResults.Headlines[0] = "2025-04-01", "2025-06-30", inSpring
+		input.From, input.To, input.facts.Counts.Headlines[0] = "2025-04-01", "2025-06-30", inSpring
 		doctest.Want(t, "opening", openingOf(input), want)
 	}
 }
@@ -129,11 +129,11 @@ func TestReportNamesItsRolesInVisibleWords(t *testing.T) {
 		">Consultative in\u00a03 of\u00a04, no say in\u00a01<", ">Consultative in\u00a042 of\u00a043, no say in\u00a01<")
 	const caption = ">Consultative in 42, no say in 1<"
 	doctest.WantNoTexts(t, "the bar of the period", visibleText(TerritoryDocument("en", input)), caption)
-	input.To, input.MainResults.Headlines[1] = "2025-06-30", departmentIn("Zocca", adviceWith(35)...)
+	input.To, input.facts.Counts.Headlines[1] = "2025-06-30", departmentIn("Zocca", adviceWith(35)...)
 	doctest.WantTexts(t, "a bar of more than the period", visibleText(TerritoryDocument("en", input)), caption)
 
 	input = yearOf(departmentIn("Alba", adviceWith(1)...))
-	input.IsOneDepartment = true
+	input.isOneDepartment = true
 	_, years, _ := strings.Cut(visibleText(TerritoryDocument("en", input)), "by matter and year")
 	doctest.WantTexts(t, "department", years, ">Consultative in 3, no say in 1<")
 }

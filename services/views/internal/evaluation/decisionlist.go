@@ -43,6 +43,9 @@ func (q *Queries) listEvaluatedDecisions(
 	}
 	s.skipOtherYears()
 	s.withDeciders, s.withPublicReasons = req.WithDeciders && !req.Period.GetForOutsiders(), req.WithPublicReasons
+	if _, err := s.addReceived(needs{decisions: true}); err != nil {
+		return nil, err
+	}
 
 	return s.listDecisions(ctx, req)
 }
@@ -50,12 +53,7 @@ func (q *Queries) listEvaluatedDecisions(
 func (s *selection) listDecisions(
 	ctx context.Context, req *apiv1.ListEvaluatedDecisionsRequest,
 ) (*apiv1.ListEvaluatedDecisionsResponse, error) {
-	leftOut, err := s.addReceived(needs{decisions: true})
-	if err != nil {
-		return nil, err
-	}
-
-	resp := &apiv1.ListEvaluatedDecisionsResponse{ReceivedLeftOut: leftOut}
+	resp := &apiv1.ListEvaluatedDecisionsResponse{ReceivedLeftOut: uint32(len(s.leftOut))}
 	byDepartment, err := mapDepartments(ctx, s, func(ctx context.Context, d department) ([]listedDecision, error) {
 		return s.matchingDecisions(ctx, d, req)
 	})

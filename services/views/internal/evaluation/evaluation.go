@@ -61,6 +61,7 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 		bus.Handle(query.GetTable3, store.WithReader(q.store, q.getTable3)),
 		bus.Handle(query.ListFindings, store.WithReader(q.store, q.listFindings)),
 		bus.Handle(query.ListHeadlines, store.WithReader(q.store, q.listHeadlines)),
+		bus.Handle(query.GetFacts, store.WithReader(q.store, q.getFacts)),
 		bus.Handle(query.ListPersonRoles, store.WithReader(q.store, q.listPersonRoles)),
 		bus.Handle(query.GetPeopleTable, store.WithReader(q.store, q.getPeopleTable)),
 		bus.Handle(query.ListEvaluatedDecisions, store.WithReader(q.store, q.listEvaluatedDecisions)),
@@ -120,6 +121,8 @@ type selection struct {
 	withoutSides bool
 	// withAttendance adds who came to the headline of a single department.
 	withAttendance bool
+	// withWaits lets a department among others say which of its waiting requests went to another body.
+	withWaits bool
 	// These are the options of the same names in the request.
 	withSmallCounts, withDeniedDecisions, withDeciders, withPublicReasons bool
 	// readsSince is zero unless the facts that have not changed since then are left out.

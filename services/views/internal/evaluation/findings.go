@@ -27,13 +27,16 @@ func (q *Queries) listFindings(
 		return nil, err
 	}
 
-	leftOut, err := s.addReceived(needs{year: true, decisions: !req.Counted})
-	if err != nil {
+	if _, err := s.addReceived(needs{year: true, decisions: !req.Counted}); err != nil {
 		return nil, err
 	}
+	return s.findings(ctx, req)
+}
 
+// findings reads only the options of req.
+func (s *selection) findings(ctx context.Context, req *apiv1.ListFindingsRequest) (*apiv1.ListFindingsResponse, error) {
 	resp := &apiv1.ListFindingsResponse{
-		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), ReceivedLeftOut: leftOut,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: s.reader.KnownAt(), ReceivedLeftOut: uint32(len(s.leftOut)),
 	}
 	s.skipOtherYears()
 	factsPerDepartment, err := mapDepartments(ctx, s, s.departmentFacts)

@@ -9,10 +9,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -39,7 +37,11 @@ func (q *Queries) listHeadlines(
 	if err != nil {
 		return nil, err
 	}
+	return s.headlines(ctx, req)
+}
 
+// headlines reads only the options of req, and adds the departments on other servers to the selection.
+func (s *selection) headlines(ctx context.Context, req *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error) {
 	s.onlyPublic, s.matter, s.withAttendance = req.OnlyPublic, req.Matter, req.WithAttendance
 	s.withSmallCounts, s.withDeniedDecisions = req.WithSmallCounts, req.WithDeniedDecisions
 	s.skipOtherYears()
@@ -57,7 +59,7 @@ func (q *Queries) listHeadlines(
 	}
 
 	resp := &apiv1.ListHeadlinesResponse{
-		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: s.reader.KnownAt(), Who: s.stakeholders,
 		ReceivedLeftOut: leftOut, LeftOut: s.leftOutMessages(),
 	}
 	for i, result := range departmentResults {
@@ -92,7 +94,7 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		return departmentResult{}, err
 	}
 
-	periodData := s.redactForCaller(facts).PeriodData(s.stakeholders, s.from, s.to, s.asOf)
+	periodData := s.periodData(facts)
 	apiResult := &apiv1.Headline{
 		Workspace: d.ID, Basis: sampleSizeMessage(periodData.Basis()),
 		Ballots: ballotStatisticMessages(periodData.Ballots), BallotsWithheld: periodData.BallotsWithheld,
@@ -122,9 +124,16 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 			s.addFirstPageWords(ctx, d.Workspace, &firstPage, apiResult.FirstPage))
 	} else {
 		err = s.presentAmongOthers(ctx, d.Workspace, apiResult, periodData.Votes)
+		if s.withWaits {
+			tellWaits(&firstPage, apiResult.FirstPage)
+		}
 	}
 
 	return departmentResult{apiResult: apiResult, votesAndProposals: periodData}, err
+}
+
+func (s *selection) periodData(facts *evidence.Reading) evidence.PeriodData {
+	return s.redactForCaller(facts).PeriodData(s.stakeholders, s.from, s.to, s.asOf)
 }
 
 func (s *selection) firstPage(facts *evidence.Reading, ofAllMatters evidence.PeriodData) evidence.FirstPage {
@@ -144,27 +153,6 @@ func onlyFirstPage(headline *apiv1.Headline) *apiv1.Headline {
 			return caution.Code != string(evidence.UsersAbsent)
 		}),
 	}
-}
-
-// addRepliesToCautions ignores s.asOf, because a reply is always written after the period that it is about.
-func (s *selection) addRepliesToCautions(ctx context.Context, d department, cautions []*apiv1.Caution) error {
-	agg, err := d.Find(ctx, aggregate.Workspace, d.ID)
-	if err != nil || agg == nil {
-		return err
-	}
-
-	replyByWarning := map[*apiv1.Caution]workspace.Answer{}
-	for _, caution := range cautions {
-		if reply, found := agg.Workspace.CommentOn(caution.Code, s.from, s.to); found {
-			replyByWarning[caution] = reply
-		}
-	}
-
-	return d.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		for caution, reply := range replyByWarning {
-			caution.Answer, caution.AnsweredAt = decrypt(reply.Text), timestamppb.New(reply.At)
-		}
-	})
 }
 
 func sampleSizeMessage(size evidence.Basis) *apiv1.Basis {

@@ -380,7 +380,7 @@ func TestEvaluatorsGetTable3AndFindings(t *testing.T) {
 		}
 	}
 
-	if want := []string{"role consultative 2 of 4 50.0, published 35", "role decisive 1 of 4 25.0, published 4", "role other 1 of 4 25.0, published 1", "tools no 3 of 4 75.0, published 42", "tools yes 1 of 4 25.0, published 17",
+	if want := []string{"role consultative 2 of 4 50.0, published 35", "role decisive 1 of 4 25.0, published 4", "role other 1 of 4 25.0, published 1", "tools yes 1 of 4 25.0, published 17",
 		"engages yes 4 of 4 100.0, published 35"}; !slices.Equal(lines, want) {
 		t.Errorf("evidenced rows: got %q\nwant %q", lines, want)
 	}
@@ -396,6 +396,9 @@ func TestEvaluatorsGetTable3AndFindings(t *testing.T) {
 		[]uint32{silent.Departments, silent.Silent, silent.TooFew}, []uint32{5, 4, 0})
 
 	for _, row := range silent.Rows { // one department answers; the others are unknown
+		if row.Item == "tools" {
+			continue // it has only a minimum
+		}
 		if row.Item == "role" && row.Option == "decisive" || row.Item != "role" && row.Option == "yes" {
 			if row.Evidenced.Percent != "100.0" || row.Missing != 4 || row.Possible.Low != "20.0" ||
 				row.Possible.High != "100.0" || row.WorstCase.Low != "0.7" {

@@ -157,7 +157,10 @@ func surveyRowMessage(row *evidence.Row) *apiv1.Table3Row {
 		NotConfirmed: uint32(row.NotConfirmed), Questioned: uint32(row.Questioned),
 	}
 	if row.Evidenced != nil {
-		message.Evidenced, message.Sampled = shareMessage(*row.Evidenced), intervalMessage(row.Sampled)
+		message.Evidenced = shareMessage(*row.Evidenced)
+	}
+	if row.Possible != nil {
+		message.Sampled = intervalMessage(row.Sampled)
 		message.Missing, message.Possible = uint32(row.Missing), boundsMessage(*row.Possible)
 	}
 	if row.Declared != nil {

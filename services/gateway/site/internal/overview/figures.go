@@ -15,6 +15,8 @@ type Figures struct {
 	Words firstpagetext.Writer
 	// Headline may be nil. Only if it has its rows does a decision say that a service user proposed it.
 	Headline *apiv1.Headline
+	// Cautions are those of the department's facts. Members get none.
+	Cautions []*apiv1.Caution
 	// Decisions has the latest ones on each matter, the latest first.
 	Decisions []*apiv1.EvaluatedDecision
 	// NamesGroups puts its group under each decision.

@@ -7,7 +7,6 @@ import (
 
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/firstpagetext"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -63,9 +62,6 @@ func LoadDecisions(
 		request := proto.CloneOf(filter)
 		request.Matter, request.WithPublicReasons = row.Matter, true
 		list, err := api.ListEvaluatedDecisions(ctx, request)
-		if decider.CodeOf(err) == "gateway/not-permitted" { // a token for figures gets the counts without the wordings
-			return nil, nil
-		}
 		if err != nil {
 			return nil, err
 		}

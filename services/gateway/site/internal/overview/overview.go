@@ -74,7 +74,7 @@ func (f Figures) Facts() []doc.Fact {
 func (f Figures) AllFacts() []doc.Fact {
 	var lostVotes string
 	if !f.IsInReport {
-		lostVotes = LostVotes(f.locale(), f.Headline)
+		lostVotes = LostVotes(f.locale(), f.Cautions)
 	}
 	return append(f.Facts(), doc.Facts(
 		f.fact("page/overview-advice", doc.Emphasized(f.Words.Advice(f.Headline.GetFirstPage()))),
@@ -84,13 +84,16 @@ func (f Figures) AllFacts() []doc.Fact {
 }
 
 // LostVotes says that service users are regularly outvoted. It is "" unless the reader gets that caution.
-func LostVotes(loc doc.Locale, headline *apiv1.Headline) string {
-	for _, caution := range headline.GetCautions() {
-		if evidence.CautionCode(caution.Code) == evidence.Outvoted {
-			return headlinetext.Writer{Language: string(loc)}.DescribeWarning(caution)
-		}
+func LostVotes(loc doc.Locale, cautions []*apiv1.Caution) string {
+	if i := slices.IndexFunc(cautions, IsOfLostVotes); i >= 0 {
+		return headlinetext.Writer{Language: string(loc)}.DescribeWarning(cautions[i])
 	}
 	return ""
+}
+
+// IsOfLostVotes reports whether LostVotes words a caution.
+func IsOfLostVotes(caution *apiv1.Caution) bool {
+	return evidence.CautionCode(caution.Code) == evidence.Outvoted && caution.Years == nil
 }
 
 func (f Figures) fact(labelKey string, line doc.Line) doc.Fact {

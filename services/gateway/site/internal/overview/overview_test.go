@@ -172,7 +172,7 @@ func TestLostVotesAndPeersAreFurtherLines(t *testing.T) {
 	doctest.Want(t, "lines without facts", len(figures.Overview().Facts), 0)
 
 	row := figures.Headline.FirstPage.Rows[0]
-	row.PeersDecided, row.Parts[0].Confirmed, figures.Headline.Cautions = 2, proto.Uint32(1), []*apiv1.Caution{{Code: "outvoted"}}
+	row.PeersDecided, row.Parts[0].Confirmed, figures.Cautions = 2, proto.Uint32(1), []*apiv1.Caution{{Code: "outvoted"}}
 	doctest.WantTexts(t, "page", doctest.HTML(t, "en", doc.Document{Blocks: []doc.Block{{Overview: figures.Overview()}}}),
 		"lost more than two thirds", "In 2 decisions on the department", "confirmed 1 decision themselves")
 }

@@ -572,6 +572,34 @@ export declare type CautionJson = {
    * @generated from field: uint32 decisions_withheld = 1730;
    */
   decisionsWithheld?: number;
+
+  /**
+   * Only in Facts: the caution is about these years, and the requested period does not have it.
+   *
+   * @generated from field: tavolo.api.v1.YearSpan years = 12;
+   */
+  years?: YearSpanJson;
+};
+
+/**
+ * YearSpan is some whole Italian calendar years. Without either year, it is the whole record.
+ *
+ * @generated from message tavolo.api.v1.YearSpan
+ */
+export declare type YearSpanJson = {
+  /**
+   * The first year.
+   *
+   * @generated from field: uint32 first = 1;
+   */
+  first?: number;
+
+  /**
+   * The last year.
+   *
+   * @generated from field: uint32 last = 2;
+   */
+  last?: number;
 };
 
 /**

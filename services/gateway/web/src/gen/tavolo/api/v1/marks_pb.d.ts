@@ -141,7 +141,7 @@ export declare type MarkRowJson = {
   cells?: MarkCellJson[];
 
   /**
-   * When the latest of the attended meetings began. Unset: the person attended none.
+   * When the latest meeting that the person attended began, even if that was before the period. Unset: there is none.
    *
    * @generated from field: google.protobuf.Timestamp last_attended = 7;
    */
@@ -216,6 +216,20 @@ export declare type RoleMarkJson = {
    * @generated from field: uint32 rule = 6;
    */
   rule?: number;
+
+  /**
+   * Code of the person's side at the decision. Empty in a participant's own year.
+   *
+   * @generated from field: string side = 7;
+   */
+  side?: string;
+
+  /**
+   * The department employed the person then. Never in a participant's own year.
+   *
+   * @generated from field: bool employed = 8;
+   */
+  employed?: boolean;
 };
 
 /**
