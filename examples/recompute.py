@@ -327,23 +327,6 @@ def compare_table3(table, plans, signed_plans, compare):
                 [[float(r["finite_low"]), float(r["finite_high"])] for r in rows])
 
 
-def compare_people(roles, compare):
-    """The files have no person's single roles, and do not say how many decisions are withheld from these counts.
-
-    So each person of a group and year must have the same number of decisions, and no more than the group took.
-    """
-    people = read("people.csv")
-    decided = grouped([r for r in roles if r["outcome"] != "no_decision"], lambda r: (r["workspace"], r["initiative"], r["closed_on"][:4]))
-    by_group = grouped(people, lambda p: (p["workspace"], p["initiative"], p["year"]))
-
-    def adds_up(p):
-        group = p["workspace"], p["initiative"], p["year"]
-        total = sum(int(p["n_" + x]) for x in RANKS + ["other", "missed"])
-        return total <= len(decided[group]) and all(total == int(member["decisions"]) for member in by_group[group])
-
-    compare("people whose roles add up to their group's decisions", sum(map(adds_up, people)), len(people))
-
-
 def main():
     strict = [r for r in read("roles.csv") if r["who"] == "users:strict"]
     departments, table = read("departments.csv"), read("table3.csv")
@@ -362,9 +345,6 @@ def main():
 
     compare_table3(table, compare_first_pages(of, compare), signed_plans, compare)
     compare_cautions(list(of), compare)
-
-    if os.path.exists("people.csv"):
-        compare_people(strict, compare)
 
     wrong = 0
     for name, own, exported in found:

@@ -36,8 +36,11 @@ func Gather(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest)
 	return GatherFor(ctx, api, filter, "") // "" means all tables
 }
 
+// DataPackage asks GatherFor for the tables of a workbook, and for the table of people.
+const DataPackage = "package"
+
 // GatherFor fetches the data for one named table of an evaluation export through the API client api, or for all tables
-// if table is "". The filter selects the decisions; see Gather.
+// of a workbook if table is "". The filter selects the decisions; see Gather.
 func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest, table string) (*Evaluation, error) {
 	period := filter.Period
 	evaluation := &Evaluation{
@@ -47,7 +50,13 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	if table == "decisions" { // this table is derived from the table "roles"
 		table = "roles"
 	}
-	loader := &exportLoader{Evaluation: evaluation, api: api, filter: filter, period: period, table: table}
+	loader := &exportLoader{
+		Evaluation: evaluation, api: api, filter: filter, period: period, table: table,
+		wantsMarks: table == marksName || table == DataPackage,
+	}
+	if table == DataPackage {
+		loader.table = ""
+	}
 
 	var err error
 	if evaluation.Departments, err = api.ListRoleLedger(ctx, filter); err != nil {
@@ -62,7 +71,7 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	loader.planDepartmentRequests(ctx)
 	steps := []func(context.Context) error{
 		loader.gatherFindings, loader.gatherEvents,
-		loader.gatherSummaries, loader.gatherWorkspaces, loader.gatherRoles, loader.gatherPersonRoles, loader.gatherMarks,
+		loader.gatherSummaries, loader.gatherWorkspaces, loader.gatherRoles, loader.gatherMarks,
 	}
 	for _, load := range steps {
 		if err := load(ctx); err != nil {
@@ -80,7 +89,8 @@ type exportLoader struct {
 	filter *apiv1.ListRoleLedgerRequest
 	period *apiv1.EvidencePeriod
 	// table is the name of the only table that is needed, or "" if all are.
-	table string
+	table      string
+	wantsMarks bool
 
 	// workspaceIDs are the departments in the export. Each is queried separately, because the size of a response is
 	// limited.
@@ -154,7 +164,7 @@ func (g *exportLoader) planDepartmentRequests(ctx context.Context) {
 	if slices.ContainsFunc(summaryTables, g.includesTable) {
 		requestCount += len(g.workspaceIDs)
 	}
-	if g.includesPersonRoles() || g.includesMarks() {
+	if g.includesMarks() {
 		requestCount += len(g.workspaceIDs)
 	}
 	g.progress = startProgress(ctx, requestCount)

@@ -9,7 +9,7 @@ const evaluationName = "tavolo_evidence"
 // codebookOrder begins with the tables that answer the survey's question.
 var codebookOrder = []string{
 	"table3", "matters", "decisions", marksName, "requests", "visits", "cautions", "findings", "received",
-	"roles", "departments", "votes", "ballots", "events", "people",
+	"roles", "departments", "votes", "ballots", "events",
 }
 
 // guideParagraphs returns the guide to an evaluation's tables as plain text that is also Markdown. Any other document

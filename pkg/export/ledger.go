@@ -57,7 +57,6 @@ type Evaluation struct {
 	Events []Events
 	// KnownAt limits the data to the events that had been recorded by that time. Nil means all events.
 	KnownAt      *timestamppb.Timestamp
-	personRoles  []*apiv1.ListPersonRolesResponse
 	peopleTables []*apiv1.PeopleTable
 	// workspacesByID is an index of Workspaces, built on first use.
 	workspacesByID map[string]*apiv1.WorkspaceView
@@ -82,7 +81,7 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 	}{
 		{"roles", roles}, {"departments", e.departmentsTable}, {"table3", e.surveyComparisonTable},
 		{"findings", e.findingsTable}, {"decisions", decisions}, {"events", e.eventsTable},
-		{"cautions", e.cautionsTable}, {"votes", e.votesTable}, {"ballots", e.ballotsTable}, {"people", e.peopleTable},
+		{"cautions", e.cautionsTable}, {"votes", e.votesTable}, {"ballots", e.ballotsTable},
 		{"matters", e.mattersTable}, {"requests", e.requestsTable}, {"visits", e.visitsTable},
 	}
 	for _, builder := range builders {
@@ -91,7 +90,7 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		}
 	}
 
-	if tableName == marksName {
+	if tableName == marksName || tableName == "" && e.peopleTables != nil {
 		marks := *MarksTable(e.peopleTables)
 		if e.HideUserCounts {
 			marks.Rows = nil
@@ -419,6 +418,12 @@ func (e *Evaluation) surveyComparisonTable() Table {
 	table.column("option").Words = surveyAnswers()
 
 	for _, option := range e.Table3.GetRows() {
+		if !option.Answerable { // the page says "not recorded", and unknown is not zero
+			option = &apiv1.Table3Row{
+				Item: option.Item, Option: option.Option, Published: option.Published, Printed: option.Printed, Declared: option.Declared,
+			}
+		}
+
 		row := append([]any{option.Item, option.Option}, shareCells(option.Evidenced)...)
 
 		// Add three uncertainty intervals for the computed share: for an unlimited population of departments, for a

@@ -12,7 +12,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// marksName is the table of people. It is only a file of its own, because packages and workbooks get passed on.
+// marksName is the table of people. It is in no workbook, because those get passed on.
 const marksName = "marks"
 
 // PeopleTableClient is an API client that can also read the table of people. With any other client, the table "marks"
@@ -23,7 +23,7 @@ type PeopleTableClient interface {
 
 func (g *exportLoader) includesMarks() bool {
 	_, canAsk := g.api.(PeopleTableClient)
-	return canAsk && g.isAboutServiceUsers() && g.table == marksName
+	return canAsk && g.wantsMarks
 }
 
 func (g *exportLoader) gatherMarks(ctx context.Context) (err error) {
@@ -40,7 +40,7 @@ func (g *exportLoader) gatherMarks(ctx context.Context) (err error) {
 	return err
 }
 
-// MarksTable returns a row for each mark of each service user.
+// MarksTable returns a row for each mark of each person.
 func MarksTable(departments []*apiv1.PeopleTable) *Table {
 	reasons := labelledValues("mark/", peopletable.NotAtMeeting, peopletable.NotInRoom, peopletable.Questioned)
 	table := NewTable(marksName, slices.Concat(
@@ -48,6 +48,7 @@ func MarksTable(departments []*apiv1.PeopleTable) *Table {
 		codeColumns(yesNoValues(), "consent_asked"), columns(Text, "session", "decision"), columns(Day, "closed_on"),
 		codeColumns(matterValues(), "matter"), codeColumns(labelledValues("mark/", peopletable.Kinds()...), "mark"),
 		codeColumns(roleValues(), "role"), codeColumns(append(reasonValues(), reasons...), "reason"),
+		columns(Integer, "year"), columns(Text, "side"), codeColumns(yesNoValues(), "employed"),
 	))
 
 	for _, department := range departments {
@@ -73,10 +74,11 @@ func markRows(workspace string, table *apiv1.MarkTable, person *apiv1.MarkRow) (
 				role = mark.Role
 			}
 			group, session, own := decision.Split(d.Id)
+			closedAt := d.Summary.DecidedAt.AsTime().In(italy.Zone)
 			rows = append(rows, []any{
 				workspace, group, int(person.Number), int(person.Meetings), int(person.Attended), yesOrNo(true),
-				session[len(group)+1:], own, d.Summary.DecidedAt.AsTime().In(italy.Zone),
-				enumCell(column.Matter), mark.Kind, role, mark.Reason,
+				session[len(group)+1:], own, closedAt,
+				enumCell(column.Matter), mark.Kind, role, mark.Reason, closedAt.Year(), mark.Side, yesOrNo(mark.Employed),
 			})
 		}
 	}

@@ -435,8 +435,8 @@ func TestWriteSAV_TablesOfAnyDepartmentsCanBeJoined(t *testing.T) {
 	}
 
 	short, long := widths(1), widths(64)
-	if len(short) != 13 || len(short["roles"]) == 0 {
-		t.Fatalf("widths = %v, want 13 tables, roles among them", short)
+	if len(short) != 12 || len(short["roles"]) == 0 {
+		t.Fatalf("widths = %v, want 12 tables, roles among them", short)
 	}
 
 	assertEqual(t, "widths with long ids", long, short)

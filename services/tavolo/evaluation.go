@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"tavolo/internal/storage/atomicfile"
@@ -99,7 +98,7 @@ type exportCmd struct {
 	scopeFlags
 	Format string `enum:"sav,xlsx,csv,csv-it,zip,popolo" required:""`
 	// Table names the table to export. For example, "table3" is the comparison with Table 3 of a national survey.
-	Table  string `enum:"roles,departments,table3,findings,decisions,cautions,votes,ballots,people,matters,requests,visits,marks,events" default:"roles"`
+	Table  string `enum:"roles,departments,table3,findings,decisions,cautions,votes,ballots,matters,requests,visits,marks,events" default:"roles"`
 	Labels bool   `negatable:"" default:"true"`
 	// NoPeople omits all counts of people.
 	NoPeople bool
@@ -110,7 +109,7 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	var evaluation *export.Evaluation
 	var votes *export.Published
 	err := c.withClient(ctx, t, func(client apiclient.Client) (err error) {
-		if evaluation, err = c.queryReportData(ctx, client, c.separateTable()); err != nil {
+		if evaluation, err = c.queryReportData(ctx, client, c.gatheredTables()); err != nil {
 			return err
 		}
 
@@ -139,16 +138,19 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	contents := terminal.Count("cli/n-departments", len(evaluation.Departments.Rows))
-	if c.separateTable() == "" { // the decisions are not read for a separate table
+	if c.gatheredTables() != "marks" { // the decisions are not read for that table
 		contents = terminal.Count("cli/n-decisions", len(evaluation.Roles.Decisions)) + ", " + contents
 	}
 	_, err = fmt.Fprintf(t.Out, "%s: %s.\n", fileName, contents)
 	return err
 }
 
-// separateTable returns the chosen table if it is the one that the data of all tables lack, and otherwise "".
-func (c *exportCmd) separateTable() string {
-	if c.Table == "marks" && !slices.Contains([]string{"xlsx", "zip", "popolo"}, c.Format) {
+// gatheredTables says what export.GatherFor must read. "" stands for the tables of a workbook.
+func (c *exportCmd) gatheredTables() string {
+	switch {
+	case c.Format == "zip":
+		return export.DataPackage
+	case c.Table == "marks" && c.Format != "xlsx" && c.Format != "popolo":
 		return c.Table
 	}
 	return ""

@@ -99,7 +99,7 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	operator.AgreeToResearch(DSM, Orari)
 	list := MustCallAs[apiv1.ListPersonRolesResponse](eva, &apiv1.ListPersonRolesRequest{Workspace: DSM})
 	marks := csvRecords(t, eva.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv", nil, http.StatusOK))
-	if len(list.People) != 10 || len(list.Users) != 10 || len(marks) != 10 {
+	if len(list.People) != 10 || len(marks) != 10 {
 		t.Errorf("got the people %v and %d marks, want 10 of each", list, len(marks))
 	}
 }

@@ -1,9 +1,11 @@
 package meetings
 
 import (
+	"encoding/csv"
 	"fmt"
-	"os"
+	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -82,21 +84,6 @@ func TestEvaluatorsReadEachPersonsRoles(t *testing.T) {
 		t.Errorf("people by their roles (-want +got):\n%s", d)
 	}
 
-	// The relative is missing, and so are those who refuse research.
-	got = map[string]int{}
-	for _, user := range list.Users {
-		own, plans := user.Matters[1], user.Matters[0]
-		got[fmt.Sprintf("at %d: %d of 3 on %s, heard %d on %s",
-			user.Meetings, own.Decisive, own.Matter, plans.Consultative, plans.Matter)]++
-	}
-	want = map[string]int{}
-	for _, decisive := range []int{3, 1, 0} {
-		want[fmt.Sprintf("at 1: %d of 3 on MATTER_GROUP, heard 1 on MATTER_PLANS", decisive)] = 5
-	}
-	if d := cmp.Diff(want, got); d != "" {
-		t.Errorf("service users by their roles (-want +got):\n%s", d)
-	}
-
 	ExpectCode(t, "a member's request", e.devices["Ada"].Call(request, &apiv1.ListPersonRolesResponse{}), "evidence/figures-by-side")
 
 	// A proposal that the management decided is not the group's approval.
@@ -106,17 +93,34 @@ func TestEvaluatorsReadEachPersonsRoles(t *testing.T) {
 
 	e.send(e.operator, refuseResearch(people[15]))
 	archive, _, _ := evaluator.Page("/v1/workspaces/"+DSM+"/export/tavolo-data.zip", nil)
-	files, recompute := RecomputeArchive(t, []byte(archive))
+	files, _ := RecomputeArchive(t, []byte(archive))
 
-	peopleFile := filepath.Join(files, "data", "people.csv")
-	rows := string(ReadFile(t, peopleFile))
-	if n := strings.Count(rows, DSM+","+Orari); n != 15 {
-		t.Errorf("people.csv has %d people, want 15:\n%s", n, rows)
+	marks := string(ReadFile(t, filepath.Join(files, "data", "marks.csv")))
+	ExpectCode(t, "people in the package", fmt.Sprint(peopleBySide(t, marks)), "map[user:14]")
+	for who, want := range map[string]string{"users:broad": "map[family:1 user:14]", "constituency:family": "map[family:1]"} {
+		marks := evaluator.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv?who="+who, nil, http.StatusOK)
+		ExpectCode(t, "people of "+who, fmt.Sprint(peopleBySide(t, marks)), want)
 	}
-	if err := os.WriteFile(peopleFile, []byte(strings.Replace(rows, ",4,1,1,", ",4,3,1,", 1)), 0o600); err != nil {
+	evaluator.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv?who=group:all", nil, http.StatusBadRequest)
+}
+
+// peopleBySide counts the people in marks.csv, and checks that each row has the year of its day.
+func peopleBySide(t *testing.T, file string) map[string]int {
+	t.Helper()
+
+	rows, err := csv.NewReader(strings.NewReader(file)).ReadAll()
+	if err != nil {
 		t.Fatal(err)
 	}
-	if out, err := recompute(); err == nil {
-		t.Errorf("recompute.py accepts a person with more roles than decisions:\n%s", out)
+
+	counts, isCounted := map[string]int{}, map[string]bool{}
+	for _, row := range rows[1:] {
+		cell := func(heading string) string { return row[slices.Index(rows[0], heading)] }
+		ExpectCode(t, "the year", cell("year"), cell("closed_on")[:4])
+		if !isCounted[cell("person")] {
+			counts[cell("side")]++
+			isCounted[cell("person")] = true
+		}
 	}
+	return counts
 }

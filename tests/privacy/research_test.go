@@ -106,7 +106,7 @@ func TestEvaluatorsGetNoEntryWithoutConsent(t *testing.T) {
 		}
 	}
 
-	for _, file := range []string{"people.csv", "marks.csv"} {
+	for _, file := range []string{"marks.csv"} {
 		inFile := srv.numbersInFile(file)
 		isOutside := func(number string) bool { return slices.Contains(outsideNumbers, number) }
 		if slices.ContainsFunc(inFile, isOutside) || !slices.Contains(inFile, numbers[consenting]) {

@@ -52,7 +52,7 @@ func SearchFiles(t *testing.T, dir, id string, texts []string) {
 }
 
 // allRecomputed allows for a region, which has no interval for all departments.
-var allRecomputed = regexp.MustCompile(`\b1[67] figures recomputed, 0 differ`)
+var allRecomputed = regexp.MustCompile(`\b1[56] figures recomputed, 0 differ`)
 
 // RecomputeArchive runs examples/recompute.py, which shares no code with Tavolo, on an export. It returns the unpacked
 // files and a function that runs the script again.

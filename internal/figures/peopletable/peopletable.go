@@ -5,6 +5,9 @@ package peopletable
 import (
 	"cmp"
 	"slices"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -40,35 +43,71 @@ type Decision struct {
 	IsWithheld bool
 }
 
-// OfUsers returns a row for each service user who has a number, sorted by it, and whether others are or may be missing.
-func OfUsers(record Record, view decision.UserView, numbers map[string]uint32) (_ *apiv1.MarkTable, isIncomplete bool) {
+// View says who is in a table. It is a decision.UserView or a Side.
+type View interface {
+	Includes(decision.Capacity) bool
+	Sides() []string
+}
+
+// Side is the View of everyone who sits for the side with this code.
+type Side string
+
+// Includes implements View.
+func (s Side) Includes(c decision.Capacity) bool { return c.Constituency == string(s) }
+
+// Sides implements View.
+func (s Side) Sides() []string { return []string{string(s)} }
+
+// Of returns a row for each person in the view who has a number, sorted by it, and whether others are or may be missing.
+func Of(record Record, view View, numbers map[string]uint32) (_ *apiv1.MarkTable, isIncomplete bool) {
 	table, columns := record.layOut(func(d *Decision) bool { return !d.pointsAtObjector() })
 	isIncomplete = slices.ContainsFunc(record.Decisions, func(d Decision) bool { return hasUnnamed(d.Meeting, view) })
 
 	for _, p := range record.people() {
-		isUser := func(d *Decision) bool { return view.Includes(p.sideIn(d)) }
-		mayBeUser := func(d *Decision) bool { return p.sideIn(d) == decision.Capacity{} }
-		switch wasUser := p.belongedAtAny(record.Decisions, isUser); {
+		isInView := func(d *Decision) bool { return view.Includes(p.sideIn(d)) }
+		mayBeInView := func(d *Decision) bool { return p.sideIn(d) == decision.Capacity{} }
+		switch wasInView := p.belongedAtAny(record.Decisions, isInView); {
 		case p.OrganisationKind() != "":
-		case wasUser && numbers[p.Participant] > 0:
+		case wasInView && numbers[p.Participant] > 0:
 			row := p.row(record.Meetings, columns, func(d *Decision) *apiv1.RoleMark {
-				switch {
-				case !isUser(d):
+				if !isInView(d) {
 					return &apiv1.RoleMark{}
-				case d.IsQuestioned:
-					return questioned()
 				}
-				return p.mark(d)
+
+				mark, side := p.mark(d), p.sideIn(d)
+				if d.IsQuestioned {
+					mark = questioned()
+				}
+				mark.Side, mark.Employed = side.Constituency, side.EmployedByDepartment
+				return mark
 			})
 			row.Number = numbers[p.Participant]
 			table.People = append(table.People, row)
-		case wasUser, p.belongedAtAny(record.Decisions, mayBeUser):
+		case wasInView, p.belongedAtAny(record.Decisions, mayBeInView):
 			isIncomplete = true
 		}
 	}
 
 	slices.SortFunc(table.People, func(a, b *apiv1.MarkRow) int { return cmp.Compare(a.Number, b.Number) })
 	return table, isIncomplete
+}
+
+// AddEarlierAttendance gives those who came to none of a period's meetings the last one to which they came before.
+func AddEarlierAttendance(table *apiv1.MarkTable, group *initiative.State, earlier []*session.State) {
+	lastAttended := map[string]time.Time{}
+	for _, meeting := range earlier {
+		for _, seat := range meeting.Seats {
+			if id := group.CanonicalID(seat.Participant); !seat.Absent && meeting.OpenedAt.After(lastAttended[id]) {
+				lastAttended[id] = meeting.OpenedAt
+			}
+		}
+	}
+
+	for _, row := range table.People {
+		if at, hasCome := lastAttended[row.Participant]; hasCome && row.LastAttended == nil {
+			row.LastAttended = timestamppb.New(at)
+		}
+	}
 }
 
 // Own returns the one row of a member of any side. proposed has the full ids of the items that they proposed.
@@ -139,7 +178,7 @@ func (d *Decision) pointsAtObjector() bool {
 	return len(objectors) > 0 && !othersTookPart || slices.ContainsFunc(d.Judgements, isDismissed)
 }
 
-func hasUnnamed(meeting *session.State, view decision.UserView) bool {
+func hasUnnamed(meeting *session.State, view View) bool {
 	return slices.ContainsFunc(append([]string{""}, view.Sides()...), func(side string) bool {
 		return meeting.Unnamed[side] > 0
 	})

@@ -79,7 +79,7 @@ func describe(table *apiv1.MarkTable, isIncomplete bool) string {
 	return strings.Join(words, " ")
 }
 
-func TestOfUsers(t *testing.T) {
+func TestOf(t *testing.T) {
 	t.Parallel()
 
 	objection := []decision.Act{{ActRecorded: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, Objector: "ada"}}}
@@ -129,7 +129,7 @@ func TestOfUsers(t *testing.T) {
 	} {
 		s := newScene()
 		c.change(s)
-		if got := describe(OfUsers(s.record, decision.StrictUsers, s.numbers)); got != c.want {
+		if got := describe(Of(s.record, decision.StrictUsers, s.numbers)); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

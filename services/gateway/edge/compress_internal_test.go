@@ -31,7 +31,7 @@ func TestPagesAndFeedsAreCompressedWithoutSecrets(t *testing.T) {
 		{"link of a date poll", "GET /p", html, "https://t.example/when/dsm/g:s1/SECRET", nil, false},
 		{"link for the management", "GET /p", html, "https://t.example/confirm/dsm/g:s1:d1/SECRET", nil, false},
 		{name: "people with their sides", request: "GET /w/dsm/i/g/people", contentType: html},
-		{name: "table", request: "GET /v1/export/people.csv", contentType: csv, want: true},
+		{name: "table", request: "GET /v1/export/marks.csv", contentType: csv, want: true},
 		{"table for another site", "GET /t.csv?q=a", csv, "", map[string]string{cookie: "a=b", site: "cross-site"}, false},
 		{name: "single answers", request: "GET /v1/workspaces/dsm/questionnaires/g:q1/answers.csv", contentType: csv},
 		{"gzip refused", "GET /p", html, "", map[string]string{accept: "br, gzip;q=0.0"}, false},

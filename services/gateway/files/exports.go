@@ -60,7 +60,7 @@ const (
 
 // exportTables lists the tables that are also available as single files.
 var exportTables = []string{
-	"roles", "departments", "table3", "findings", "decisions", "events", "cautions", "votes", "ballots", "people",
+	"roles", "departments", "table3", "findings", "decisions", "events", "cautions", "votes", "ballots",
 	"matters", "requests", "visits", "marks",
 }
 
@@ -165,7 +165,11 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 	}
 
 	ctx, queries := r.Context(), rpc.Queries{API: fl.API}
-	statistics, err := export.GatherFor(ctx, queries, req, file.table)
+	tables := file.table
+	if file.contentType == typeZIP {
+		tables = export.DataPackage
+	}
+	statistics, err := export.GatherFor(ctx, queries, req, tables)
 	if err != nil {
 		return err
 	}

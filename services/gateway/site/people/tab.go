@@ -137,7 +137,8 @@ func (w writer) personRow(person *apiv1.MarkRow, address string) personRow {
 	row := personRow{Link: doc.Link{Text: w.words.Name(person), Href: address}, Attendance: "–", LastCame: "–"}
 	if person.Meetings > 0 {
 		row.Attendance = w.Say("page/count-of", "count", person.Attended, "all", person.Meetings)
-		row.LastCame = cmp.Or(w.ShortDate(person.LastAttended), w.Say("page/marks-never"))
+		row.LastCame = w.Say("page/marks-never")
 	}
+	row.LastCame = cmp.Or(w.ShortDate(person.LastAttended), row.LastCame)
 	return row
 }

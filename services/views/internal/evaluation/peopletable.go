@@ -3,6 +3,7 @@ package evaluation
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -14,6 +15,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/roles"
 	"tavolo/services/views/internal/store"
 )
 
@@ -24,9 +26,16 @@ func (q *Queries) getPeopleTable(
 		return nil, decider.Refuse("evidence/workspace-missing")
 	}
 
-	s, err := q.selectForUsers(ctx, reader, toLedgerRequest(req))
+	s, err := q.newSelection(ctx, reader, toLedgerRequest(req))
 	if err != nil {
 		return nil, err
+	}
+
+	var view peopletable.View = decision.UserView(s.stakeholders)
+	if side, isOneSide := strings.CutPrefix(s.stakeholders, "constituency:"); isOneSide {
+		view, s.stakeholders = peopletable.Side(side), evidence.Strict // the rows and the denials are those of service users
+	} else if !evidence.IsUserGroup(s.stakeholders) {
+		return nil, decider.Refuse("evidence/users-only")
 	}
 	resp := &apiv1.PeopleTable{
 		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Workspace: req.Workspace,
@@ -51,7 +60,7 @@ func (q *Queries) getPeopleTable(
 	data := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf)
 	resp.Rows = s.matterRows(data)
 	for _, record := range records {
-		if err := s.addPeople(ctx, resp, d, record, data); err != nil {
+		if err := s.addPeople(ctx, resp, d, record, view, data); err != nil {
 			return nil, err
 		}
 	}
@@ -59,7 +68,8 @@ func (q *Queries) getPeopleTable(
 }
 
 func (s *selection) addPeople(
-	ctx context.Context, resp *apiv1.PeopleTable, d department, record peopletable.Record, data evidence.PeriodData,
+	ctx context.Context, resp *apiv1.PeopleTable, d department, record peopletable.Record, view peopletable.View,
+	data evidence.PeriodData,
 ) error {
 	today, err := d.Current().Get(ctx, aggregate.Initiative, record.ID)
 	if err != nil {
@@ -68,8 +78,15 @@ func (s *selection) addPeople(
 
 	data.Votes = slices.DeleteFunc(slices.Clone(data.Votes), func(v evidence.Vote) bool { return v.Initiative != record.ID })
 	record.Decisions = withDenials(record.Decisions, data.Votes)
-	table, isIncomplete := peopletable.OfUsers(record, decision.UserView(s.stakeholders),
-		audience.ResearchNumbers(today.Initiative))
+	table, isIncomplete := peopletable.Of(record, view, audience.ResearchNumbers(today.Initiative))
+	if !s.from.IsZero() && slices.ContainsFunc(table.People, func(row *apiv1.MarkRow) bool { return row.LastAttended == nil }) {
+		before := &apiv1.ListRolesRequest{Initiative: record.ID, Kind: s.Kind, To: s.Period.From}
+		earlier, err := roles.MeetingsByGroup(ctx, d.Workspace, before, s.asOf)
+		if err != nil {
+			return err
+		}
+		peopletable.AddEarlierAttendance(table, record.Group, earlier[record.ID])
+	}
 
 	resp.Decisions += uint32(len(record.Decisions))
 	resp.Incomplete = resp.Incomplete || isIncomplete

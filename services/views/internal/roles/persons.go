@@ -24,8 +24,6 @@ type PersonCounts struct {
 	People []*apiv1.PersonRoles
 	// Groups has the current state of each initiative with a decision, by id.
 	Groups map[string]*initiative.State
-	// Roles has the single roles behind the counts, also of people who refuse research.
-	Roles personroles.RolesInDecisions
 	// Withheld is the number of decisions that would show whose objection was set aside.
 	Withheld uint32
 }
@@ -44,7 +42,7 @@ type personYear struct {
 func (q *Queries) CountByPerson(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time,
 ) (PersonCounts, error) {
-	counts := PersonCounts{Groups: map[string]*initiative.State{}, Roles: personroles.RolesInDecisions{}}
+	counts := PersonCounts{Groups: map[string]*initiative.State{}}
 	var withoutWaitingForPower time.Time
 	decisions, err := q.readDecisions(ctx, ws, req, asOf, withoutWaitingForPower)
 	if err != nil {
@@ -72,8 +70,7 @@ func (q *Queries) CountByPerson(
 
 		period := groupYear{d.Initiative, uint32(d.ClosedAt.AsTime().In(italy.Zone).Year())}
 		decided[period]++
-		counts.Roles[d.fullID] = rolesByPerson(d.Roles, counts.Groups[d.Initiative])
-		for participant, r := range counts.Roles[d.fullID] {
+		for participant, r := range rolesByPerson(d.Roles, counts.Groups[d.Initiative]) {
 			key := personYear{period, participant}
 			if rows[key] == nil {
 				rows[key] = &apiv1.PersonRoles{Initiative: d.Initiative, Year: period.year, Participant: participant}

@@ -26,7 +26,7 @@ func (q *Queries) Records(
 	if err != nil {
 		return nil, err
 	}
-	meetings, err := meetingsByGroup(ctx, ws, req, asOf)
+	meetings, err := MeetingsByGroup(ctx, ws, req, asOf)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +54,8 @@ func (q *Queries) Records(
 	return records, nil
 }
 
-func meetingsByGroup(
+// MeetingsByGroup returns the meetings that began in the period of a request, without working groups.
+func MeetingsByGroup(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time,
 ) (map[string][]*session.State, error) {
 	last := asOf.UnixMilli()
