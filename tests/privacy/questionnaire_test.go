@@ -169,8 +169,8 @@ func (srv *probedMeeting) checkClosingCommit(id string) {
 	}
 }
 
-// While twelve people answer a questionnaire with whole answers, the server is restored from a backup. The answers
-// until then are there, the other people answer, and the result has all of them.
+// Seven of twelve people have answered when the server is restored. The backup names none of them, and the result has
+// their answers.
 func TestWholeAnswersAreInBackups(t *testing.T) {
 	t.Parallel()
 
@@ -202,28 +202,32 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 		t.Fatalf("the backup has the keys of the answers: %v", err)
 	}
 
+	ForEachFile(t, filepath.Join(restored, datadir.AnswersFolder), func(path string, content []byte) {
+		for _, respondent := range room.People {
+			if strings.Contains(filepath.Base(path)+string(content), respondent) {
+				t.Errorf("%s names %s", path, respondent)
+			}
+		}
+	})
+
 	meeting.Stop()
 	meeting.Options.Dir = restored
 	meeting.Start()
 
-	for _, respondent := range room.People[7:] {
-		answer(respondent, "2")
-	}
+	var questionnaire *apiv1.QuestionnaireView
+	Until(t, "the questionnaire has ended", func() bool {
+		request := &apiv1.ListQuestionnairesRequest{
+			Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: meeting.LastSequence(),
+		}
+		result, err := bus.Call(t.Context(), room.Conn, query.ListQuestionnaires, request)
+		if err != nil {
+			t.Fatal(err)
+		}
 
-	meeting.RecordAs(facilitator, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
-
-	request := &apiv1.ListQuestionnairesRequest{
-		Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: meeting.LastSequence(),
-	}
-	result, err := bus.Call(t.Context(), room.Conn, query.ListQuestionnaires, request)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	questionnaire := result.Questionnaires[0]
-	others := uint32(len(room.People) - 7)
-	if o := questionnaire.Questions[0].Options; questionnaire.Answered != 7+others || o[3].People != 7 ||
-		o[1].People != others {
-		t.Errorf("result = %v, want the answers from before and after the restore", questionnaire)
+		questionnaire = result.Questionnaires[0]
+		return questionnaire.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+	})
+	if !questionnaire.ClosedByRestore || questionnaire.Answered != 7 || !questionnaire.HasRows {
+		t.Errorf("result = %v, want the seven whole answers of the backup", questionnaire)
 	}
 }

@@ -29,7 +29,7 @@ func (srv *probedMeeting) backupAndRestore() string {
 	srv.T.Helper()
 	_, record, keys, restored := BackupFolders(srv.T)
 	ExpectCommand(srv.T, 0, "", "backup", "--data", srv.Options.Dir, "--to", record, "--keys-to", keys)
-	ExpectCommand(srv.T, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+	ExpectCommand(srv.T, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored, "--replacement")
 
 	return restored
 }
