@@ -101,7 +101,7 @@ type Service struct {
 	// identifiedBatcher groups concurrent ballots of known voters.
 	identifiedBatcher batcher[aggregateRef, *commandv1.Command, castResult]
 	// anonymousBatcher groups concurrent ballots that were cast with anonymous tokens and are already checked.
-	anonymousBatcher batcher[decisionAndBox, *storedBallot, error]
+	anonymousBatcher batcher[decisionAndBox, incomingBallot, error]
 
 	mu    sync.Mutex // guards boxes, the cache of open ballot boxes by id
 	boxes map[string]*ballotBox

@@ -100,13 +100,14 @@ func (s *Service) castBlindBallot(ctx context.Context, req *apiv1.CastBallotPape
 	ballot := &storedBallot{
 		Participant: anonymousID, Choice: req.Choice, Selection: markedOptions, Receipt: receipt, BallotPaper: token,
 	}
-	ownBallotErr, wholeBatchErr := s.anonymousBatcher.do(ctx, decisionAndBox{decisionRef, box}, ballot)
+	incoming := incomingBallot{storedBallot: ballot}
+	ownBallotErr, wholeBatchErr := s.anonymousBatcher.do(ctx, decisionAndBox{decisionRef, box}, incoming)
 	return withBallotReceipt(receipt), cmp.Or(wholeBatchErr, ownBallotErr)
 }
 
 // The second result is always nil; batcher.run requires it.
 func (s *Service) putBlindBallots(
-	ctx context.Context, vote decisionAndBox, ballots []*storedBallot,
+	ctx context.Context, vote decisionAndBox, ballots []incomingBallot,
 ) ([]error, error) {
 	return s.storeBallots(ctx, vote, ballots), nil
 }

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
@@ -25,6 +26,21 @@ const maxPutAttempts = 20
 
 // storedBallot is one entry of a box: a ballot, or the answers of one respondent.
 type storedBallot = ballotsv1.Paper
+
+// incomingBallot is a ballot on its way into a box.
+type incomingBallot struct {
+	*storedBallot
+	// waited is how long the ballot waited on its device. It is never stored.
+	waited time.Duration
+}
+
+// datedBallot is a ballot that a box has accepted.
+type datedBallot struct {
+	*storedBallot
+	// chosenAt is only in memory. For a ballot that is read from the stream it is the time of arrival, so a voter may
+	// then have to repeat a later choice, but an older one never replaces it.
+	chosenAt time.Time
+}
 
 // ballotBox collects the secret ballots of one vote, or the anonymous answers to one questionnaire or survey. The
 // encrypted ballots are stored in a JetStream stream. The struct caches who has voted and their receipts, but never
@@ -42,19 +58,19 @@ type ballotBox struct {
 	answersMu        sync.Mutex // serializes writes of answers, so that the box and the answer files agree
 	mirroredGroupSeq uint64     // the group's sequence at the last repair of those files; guarded by answersMu
 
-	mu             sync.Mutex               // guards the fields below
-	isCacheCurrent bool                     // true once all stored ballots have been read
-	lastSequence   uint64                   // stream sequence of the last message read or written
-	ballots        map[string]*storedBallot // the current ballot of each participant, without the choice
-	marks          map[string]answerMark    // the same entries, for the turnout of a questionnaire
-	closeCommand   *commandv1.Command       // the command that closed the box; nil while it is open
+	mu             sync.Mutex             // guards the fields below
+	isCacheCurrent bool                   // true once all stored ballots have been read
+	lastSequence   uint64                 // stream sequence of the last message read or written
+	ballots        map[string]datedBallot // the current ballot of each participant, without the choice
+	marks          map[string]answerMark  // the same entries, for the turnout of a questionnaire
+	closeCommand   *commandv1.Command     // the command that closed the box; nil while it is open
 }
 
 // reset clears the cached ballots, so that the next load reads the ballot box from JetStream again. The caller must
 // hold b.mu.
 func (b *ballotBox) reset() {
 	b.isCacheCurrent, b.lastSequence = false, 0
-	b.ballots, b.marks = map[string]*storedBallot{}, map[string]answerMark{}
+	b.ballots, b.marks = map[string]datedBallot{}, map[string]answerMark{}
 	b.closeCommand = nil
 }
 
@@ -86,19 +102,18 @@ func (b *ballotBox) readNewer(ctx context.Context, visit func(*storedBallot)) er
 		}
 		for _, ballot := range ballots {
 			visit(ballot)
-			b.cacheBallot(ballot, msg.Sequence)
+			b.cacheBallot(ballot, msg.Sequence, msg.Time)
 		}
 	}
 }
 
 // cacheBallot records in memory that a participant has voted, without their choice. sequence is the ballot's position
 // in the JetStream stream. The caller must hold b.mu.
-func (b *ballotBox) cacheBallot(ballot *storedBallot, sequence uint64) {
+func (b *ballotBox) cacheBallot(ballot *storedBallot, sequence uint64, chosenAt time.Time) {
+	withoutChoice := &storedBallot{InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced}
 	b.lastSequence = sequence
 	b.marks[ballot.Participant] = markOf(ballot, sequence)
-	b.ballots[ballot.Participant] = &storedBallot{ // Replaced has the receipts of earlier ballots
-		InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced,
-	}
+	b.ballots[ballot.Participant] = datedBallot{withoutChoice, chosenAt}
 }
 
 // load reads the unread messages of the box from the stream, unless b.isCacheCurrent is set. If an earlier load timed
@@ -122,7 +137,7 @@ func (b *ballotBox) hasReceipt(ctx context.Context, participant string, receipt 
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
-	return err == nil && hasReceipt(b.ballots[participant], receipt), err
+	return err == nil && hasReceipt(b.ballots[participant].storedBallot, receipt), err
 }
 
 func (b *ballotBox) isLatestReceipt(ctx context.Context, participant string, receipt []byte) (bool, error) {
@@ -142,12 +157,13 @@ func (b *ballotBox) respondents(ctx context.Context) ([]string, error) {
 // put stores a ballot. When put returns nil, the ballot is on disk and will be counted unless the participant replaces
 // it.
 func (b *ballotBox) put(ctx context.Context, ballot *storedBallot) error {
-	return b.putAll(ctx, []*storedBallot{ballot})[0]
+	return b.putAll(ctx, []incomingBallot{{storedBallot: ballot}})[0]
 }
 
 // putAll is like put, but stores several ballots with one write. The ballots must be in their order of arrival. It
 // returns one error, or nil, for each ballot.
-func (b *ballotBox) putAll(ctx context.Context, ballots []*storedBallot) []error {
+func (b *ballotBox) putAll(ctx context.Context, ballots []incomingBallot) []error {
+	arrivedAt := time.Now() // not the service's clock, because it is compared with the times of the stream
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -157,12 +173,16 @@ func (b *ballotBox) putAll(ctx context.Context, ballots []*storedBallot) []error
 			return failAll(err)
 		}
 
-		accepted, refusals := b.admit(ballots)
+		accepted, refusals := b.admit(ballots, arrivedAt)
 		if len(accepted) == 0 {
 			return refusals
 		}
 
-		subject, encrypted, err := b.key.secrets.sealMessage(b.key.boxID, accepted, b.paddedSize)
+		toStore := make([]*storedBallot, len(accepted))
+		for i, ballot := range accepted {
+			toStore[i] = ballot.storedBallot
+		}
+		subject, encrypted, err := b.key.secrets.sealMessage(b.key.boxID, toStore, b.paddedSize)
 		if err != nil {
 			return failAll(err)
 		}
@@ -171,7 +191,7 @@ func (b *ballotBox) putAll(ctx context.Context, ballots []*storedBallot) []error
 		ack, err := b.stream.publish(ctx, subject, encrypted, ifBoxUnchanged)
 		if err == nil {
 			for _, ballot := range accepted {
-				b.cacheBallot(ballot, ack.Sequence)
+				b.cacheBallot(ballot.storedBallot, ack.Sequence, ballot.chosenAt)
 			}
 			crashPoint("ballot")
 			return refusals
@@ -189,23 +209,26 @@ func (b *ballotBox) putAll(ctx context.Context, ballots []*storedBallot) []error
 
 // admit decides which of the incoming ballots to store. accepted has the last valid ballot of each
 // participant. refusals has an error, or nil, for each incoming ballot. The caller must hold b.mu.
-func (b *ballotBox) admit(incoming []*storedBallot) (accepted []*storedBallot, refusals []error) {
-	latestByParticipant := map[string]*storedBallot{}
+func (b *ballotBox) admit(incoming []incomingBallot, now time.Time) (accepted []datedBallot, refusals []error) {
+	latestByParticipant := map[string]datedBallot{}
 	refusals = make([]error, len(incoming))
 	for i, ballot := range incoming {
 		earlier := cmp.Or(latestByParticipant[ballot.Participant], b.ballots[ballot.Participant])
+		chosenAt := now.Add(-ballot.waited)
 		switch {
-		case hasReceipt(earlier, ballot.Receipt): // a retry, which is neither stored again nor refused
+		case hasReceipt(earlier.storedBallot, ballot.Receipt): // a retry, which is neither stored again nor refused
 			continue
 		case b.closeCommand != nil:
 			refusals[i] = errVoteOver
-		case earlier != nil: // a changed ballot; Replaced keeps the start of each old receipt, to detect late retries
-			refusals[i] = checkReplacement(earlier, ballot)
+		case ballot.waited > 0 && earlier.chosenAt.After(chosenAt):
+			refusals[i] = decision.ErrOvertaken
+		case earlier.storedBallot != nil: // Replaced keeps the start of each old receipt, to detect late retries
+			refusals[i] = checkReplacement(earlier.storedBallot, ballot.storedBallot)
 			ballot.Replaced = append(slices.Clone(earlier.Replaced), earlier.Receipt[:receiptPrefixBytes])
 		}
 
 		if refusals[i] == nil {
-			latestByParticipant[ballot.Participant] = ballot
+			latestByParticipant[ballot.Participant] = datedBallot{ballot.storedBallot, chosenAt}
 		}
 	}
 

@@ -120,7 +120,7 @@ func (s *Service) castBatch(ctx context.Context, ref aggregateRef, cmds []*comma
 	}
 
 	results := make([]castResult, len(cmds))
-	var validBallots []*storedBallot
+	var validBallots []incomingBallot
 	var acceptedResults []*castResult
 	for i, cmd := range cmds {
 		result := &results[i]
@@ -138,7 +138,7 @@ func (s *Service) castBatch(ctx context.Context, ref aggregateRef, cmds []*comma
 		}
 
 		ballot.Receipt = result.receipt
-		validBallots = append(validBallots, ballot)
+		validBallots = append(validBallots, incomingBallot{ballot, cmd.Waited()})
 		acceptedResults = append(acceptedResults, result)
 	}
 
@@ -197,7 +197,7 @@ type decisionAndBox struct {
 }
 
 // If any ballot succeeds, it notifies clients that the turnout has changed.
-func (s *Service) storeBallots(ctx context.Context, vote decisionAndBox, ballots []*storedBallot) []error {
+func (s *Service) storeBallots(ctx context.Context, vote decisionAndBox, ballots []incomingBallot) []error {
 	errs := vote.putAll(ctx, ballots)
 	if slices.Contains(errs, nil) {
 		initiativeKey, _ := vote.InitiativeKey()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -46,6 +47,8 @@ type Ballot struct {
 	As string
 	// Refuted is true if the voter personally contradicted a ballot that another person had entered for them.
 	Refuted bool
+	// chosenAt is earlier than the ballot's arrival if it waited on a device.
+	chosenAt time.Time
 }
 
 // SignedIn reports whether the voter or the proxy holder cast the ballot from their own account.
@@ -214,12 +217,17 @@ func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 	}
 
 	s.clearUncountedBallot(b.Participant)
-	replacedBallot := s.Ballots[b.Participant]
+	replacedBallot, isReplacement := s.Ballots[b.Participant]
+	if isReplacement {
+		s.ReplacedBallots++
+	}
+
 	// The voter's own ballot contradicts the ballot that another person had entered for them.
 	contradictsEntered := replacedBallot.Origin == originEntered && origin == originOwn
 	s.setBallot(b.Participant, Ballot{
 		Choice: b.Choice, Selection: b.Selection, EnteredBy: b.EnteredBy, Seq: f.Seq, Acts: len(s.Acts),
 		Origin: origin, Signed: signedIn, ByCard: byCard, Refuted: replacedBallot.Refuted || contradictsEntered,
+		chosenAt: chosenAt(f.Event),
 	})
 }
 

@@ -21,6 +21,7 @@ var resetByCorrection = strings.Fields(`
 	CancelledAt CancelledSeq CancelledBecause KeyLost sessionSeqAtOpening presenceSeq departed tracksPresence
 	electorIndex room amendedInRound statedByImport standingLastWord isImported unnamedElectors hasRevokedProxy
 	secretOptionResult hiding ClosedRecordedAt
+	ReplacedBallots
 `)
 
 func TestCorrectionKeepsOrResetsEveryField(t *testing.T) {

@@ -138,7 +138,11 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 		newcomer := &eventv1.Elector{Participant: c.NotePresence.Participant, SideHidden: c.NotePresence.SideHidden}
 		return emit(notePresence(s, c.NotePresence, room.withStatedHiding(cmd.Actor, newcomer)))
 	case *commandv1.Command_CastBallots:
-		return castBallots(s, c.CastBallots, cmd.Actor, room.Roll, at)
+		events, err := castBallots(s, c.CastBallots, cmd.Actor, room.Roll, at)
+		if err != nil {
+			return nil, err
+		}
+		return s.dateChoices(events, cmd.Waited())
 	case *commandv1.Command_DrawLot:
 		return drawLot(s, c.DrawLot, at)
 	case *commandv1.Command_CastSecretBallot:
@@ -152,7 +156,11 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	case *commandv1.Command_TakeBackProxy:
 		return emit(takeBackProxy(s, c.TakeBackProxy, cmd.Actor, at.AsTime()))
 	case *commandv1.Command_GiveAdvice:
-		return giveAdvice(s, c.GiveAdvice, cmd.Actor, at)
+		events, err := giveAdvice(s, c.GiveAdvice, cmd.Actor, at)
+		if err != nil {
+			return nil, err
+		}
+		return s.dateChoices(events, cmd.Waited())
 	case *commandv1.Command_ReportTally:
 		return emit(reportTally(s, c.ReportTally))
 	case *commandv1.Command_ClaimConsensus:

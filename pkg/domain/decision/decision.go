@@ -133,6 +133,8 @@ type State struct {
 	Ballots map[string]Ballot
 	// Advice holds the non-binding advice of the electors who were only consulted, by participant id.
 	Advice map[string]Ballot
+	// ReplacedBallots counts how often a ballot or advice has replaced an earlier one.
+	ReplacedBallots uint32
 	// Secret holds the vote totals when the individual ballots are unknown. This happens in a secret vote, and when
 	// imported minutes give only totals.
 	Secret *eventv1.TallyReported

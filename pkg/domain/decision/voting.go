@@ -333,8 +333,14 @@ func (s *State) foldAdvice(e *eventv1.AdviceGiven, f decider.Fact) {
 	if s.Advice == nil {
 		s.Advice = map[string]Ballot{}
 	}
+	if _, isReplacement := s.Advice[e.Participant]; isReplacement {
+		s.ReplacedBallots++
+	}
+
 	adviserSignedIn := isParticipantOrFacilitator(f.Actor) && f.Actor.GetParticipant() == e.Participant
-	s.Advice[e.Participant] = Ballot{Choice: e.Advice, Selection: e.Selection, Seq: f.Seq, Signed: adviserSignedIn}
+	s.Advice[e.Participant] = Ballot{
+		Choice: e.Advice, Selection: e.Selection, Seq: f.Seq, Signed: adviserSignedIn, chosenAt: chosenAt(f.Event),
+	}
 }
 
 func (s *State) hasDeclaredConsensus() bool {

@@ -34,6 +34,8 @@ type methodPipeline struct {
 	upload upload
 	// acceptsOffline marks a command that may carry the time at which it was written (offline.go).
 	acceptsOffline bool
+	// acceptsAge marks a ballot, which may carry how long it waited (offline.go).
+	acceptsAge bool
 	// byEvaluator marks a command whose prepare hook checks that an evaluator sends it.
 	byEvaluator bool
 	// isSecret keeps calls out of the server's log.

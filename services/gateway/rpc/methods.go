@@ -261,13 +261,13 @@ var (
 	_ = command[*commandv1.NotePresence](allowTempLeader)
 	_ = command[*commandv1.GiveProxy](onBehalfOf("participant"), selfOnly)
 	_ = command[*commandv1.TakeBackProxy](onBehalfOf("participant"), selfOnly)
-	_ = command[*commandv1.CastBallots](onBehalfOf("ballots.participant"), allowProxy, allowTempLeader).
+	_ = command[*commandv1.CastBallots](onBehalfOf("ballots.participant"), allowProxy, allowTempLeader, castOffline).
 		preparedBy((*API).protectBallot)
-	_ = command[*commandv1.CastSecretBallot](onBehalfOf("participant"), selfOnly, allowProxy, neverLogged).
+	_ = command[*commandv1.CastSecretBallot](onBehalfOf("participant"), selfOnly, allowProxy, neverLogged, castOffline).
 		preparedBy((*API).protectSecretBallot)
 	_ = command[*commandv1.TakeBallotPaper](onBehalfOf("participant"), selfOnly, allowProxy, neverLogged)
 	_ = command[*commandv1.UnlockBox](allowTempLeader)
-	_ = command[*commandv1.GiveAdvice](onBehalfOf("advice.participant"), allowTempLeader)
+	_ = command[*commandv1.GiveAdvice](onBehalfOf("advice.participant"), allowTempLeader, castOffline)
 	_ = command[*commandv1.ClaimConsensus](allowTempLeader)
 	_ = command[*commandv1.RecordAgreement](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.RecordOutsideDecision](allowTempLeader, writtenOffline)

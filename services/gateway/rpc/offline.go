@@ -14,7 +14,7 @@ import (
 )
 
 // A client sends these headers with a command that waited for a connection. The second holds an age in milliseconds,
-// not a time, because a device's clock can be wrong.
+// not a time, because a device's clock can be wrong. A ballot has only the second.
 const (
 	headerWrittenIn  = "Tavolo-Written-In"
 	headerWrittenAgo = "Tavolo-Written-Ago"
@@ -25,6 +25,9 @@ const maxAge = 100 * 365 * 24 * time.Hour
 
 func writtenOffline(c *methodConfig) { c.acceptsOffline = true }
 
+// castOffline lets a ballot state its age. That orders the voter's choices, and never gets a ballot past the close.
+func castOffline(c *methodConfig) { c.acceptsAge = true }
+
 // outlastsLead is not for attendance and outcomes. Once the end is confirmed, people rely on them, and only a
 // facilitator corrects them.
 func outlastsLead(c *methodConfig) { c.OutlastsLead = true }
@@ -34,7 +37,10 @@ type offlineEntry struct {
 	writtenAt time.Time
 }
 
-type offlineEntryKey struct{}
+type (
+	offlineEntryKey struct{}
+	ballotAgeKey    struct{}
+)
 
 func (api *API) withOfflineEntry(ctx context.Context, method *Method, header http.Header) (context.Context, error) {
 	session, ago := header.Get(headerWrittenIn), header.Get(headerWrittenAgo)
@@ -43,21 +49,27 @@ func (api *API) withOfflineEntry(ctx context.Context, method *Method, header htt
 	}
 
 	milliseconds, err := strconv.ParseUint(ago, 10, 63)
+	age := time.Duration(min(int64(milliseconds), maxAge.Milliseconds())) * time.Millisecond
+	isBallot := method.acceptsAge && session == ""
 	switch {
-	case !method.acceptsOffline:
+	case !method.acceptsOffline && !isBallot:
 		return ctx, decider.Refuse("gateway/needs-connection")
-	case err != nil || session == "":
+	case err != nil || session == "" && !isBallot:
 		return ctx, decider.Refuse("gateway/written-malformed")
+	case isBallot:
+		return context.WithValue(ctx, ballotAgeKey{}, age), nil
 	}
 
-	writtenAt := api.Now().Add(-time.Duration(min(int64(milliseconds), maxAge.Milliseconds())) * time.Millisecond)
-	return context.WithValue(ctx, offlineEntryKey{}, offlineEntry{session, writtenAt}), nil
+	return context.WithValue(ctx, offlineEntryKey{}, offlineEntry{session, api.Now().Add(-age)}), nil
 }
 
 // dateOfflineEntry gives cmd its true time. A participant's own commands keep the time of their arrival, so that no one
 // can date their attendance before a vote.
 func (api *API) dateOfflineEntry(ctx context.Context, req *access.Request, cmd *commandv1.Command) error {
 	cmd.WrittenByStandIn = req.IsFromStandIn()
+	if age, ok := ctx.Value(ballotAgeKey{}).(time.Duration); ok {
+		cmd.WaitedMs = uint64(age.Milliseconds())
+	}
 
 	entry, ok := ctx.Value(offlineEntryKey{}).(offlineEntry)
 	if !ok {

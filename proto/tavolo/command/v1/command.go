@@ -1,6 +1,8 @@
 package commandv1
 
 import (
+	"time"
+
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
@@ -28,3 +30,6 @@ func (x *Command) Method() uint32 {
 	}
 	return 0
 }
+
+// Waited returns how long a ballot waited on its device, or 0.
+func (x *Command) Waited() time.Duration { return time.Duration(x.GetWaitedMs()) * time.Millisecond }

@@ -106,6 +106,9 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 	}
 
 	if detail != Brief {
+		if vote.Phase == decision.Open {
+			view.ReplacedBallots = vote.ReplacedBallots
+		}
 		view.Sides, view.QuorumsNow = d.votersBySide(), d.quorumViews()
 		addHistory(view, vote, decrypt)
 		h := decision.HistoryOf(vote)
