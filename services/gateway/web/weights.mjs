@@ -10,18 +10,18 @@ import { gzipSync } from "node:zlib";
  */
 const budgets = {
   frame: 13,
-  decision: 63.7,
-  enter: 62.4,
-  following: 57.8,
-  home: 69.4,
-  settings: 62.1,
-  me: 69.5,
-  nowhere: 52,
-  past: 91.2,
-  projector: 65,
-  session: 67.7,
-  "session with preparing": 86.2,
-  "session with charter": 88,
+  decision: 64.2,
+  enter: 64.4,
+  following: 59.9,
+  home: 71.5,
+  settings: 63.5,
+  me: 71.5,
+  nowhere: 54,
+  past: 93.3,
+  projector: 66.8,
+  session: 69.3,
+  "session with preparing": 87.6,
+  "session with charter": 89.6,
 };
 
 /**

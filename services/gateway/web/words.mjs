@@ -13,7 +13,7 @@ const single = ["workspace/unknown", "initiative/unknown", "session/unknown", "d
 const inside = /^(bus\/(?!internal|timeout|unavailable)|gateway\/(command-id|content-type|cross-origin|demo-|listen|loopback-only|method-not-allowed|no-import|not-a-socket|unreadable))/;
 
 // Refusals that whoever takes part can meet, in voting and in the room, also on a line that breaks just then; the others come when they are met.
-const voting = /^decision\/(absent|already-contested|ballot-without-choice|no-ballot|no-vote|not-asked|not-closed|not-contested|not-in-electorate|not-open|own-ballot|recused|too-late|unknown)$/;
+const voting = /^decision\/(absent|already-contested|ballot-without-choice|no-ballot|no-vote|not-asked|not-closed|not-contested|not-in-electorate|not-open|overtaken|own-ballot|recused|too-late|unknown)$/;
 const room = /^(item\/(amends-nothing|answers-nothing|floor-taken|no-such-contribution|not-on-any-agenda|not-speaking|not-their-words|too-long|turn-too-long|unknown)|session\/(closed|had-no-seat|not-closed|not-in-the-room|not-on-the-agenda|not-open))$/;
 
 // Of coming in, and of the door: seldom met in a meeting, and fetched when they are.

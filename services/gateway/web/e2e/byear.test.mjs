@@ -140,9 +140,9 @@ test("A member hears a whole meeting in the room", async (t) => {
   await hears(ada, "focus: Conferma il voto");
   let release = await holdBallot(ada);
   await keys(ada, "Enter");
-  await hears(ada, "Invio in corso…");
+  await hears(ada, "focus: Invio in corso…");
   release();
-  await hears(ada, /^focus: .*Cambia/, "Il tuo voto è registrato: A favore.");
+  await hears(ada, "Il tuo voto è registrato: A favore.");
   await call("DecisionService/CloseVoting", { decision: open });
   await hears(ada, "focus: Alza la mano", "La votazione è chiusa: Prendere un cane?", "Esito: Approvata.", ...role);
 
@@ -195,11 +195,11 @@ test("The decision's page speaks her ballot and the result", async (t) => {
 
   const release = await holdBallot(ada);
   await keys(ada, "Enter");
-  await hears(ada, "Invio in corso…");
+  await hears(ada, atStatus, "Invio in corso…");
   await waitUntilTold(ada);
   await hears(ada, "Non ancora inviato. La tua scelta è: A favore. Il voto parte da solo quando torna la linea.");
   release();
-  await hears(ada, atStatus, "Il tuo voto è registrato: A favore.");
+  await hears(ada, "Il tuo voto è registrato: A favore.");
 
   // The result's code arrives later than the voice would speak.
   await ada.route(/assets/, (route) => setTimeout(() => route.continue(), 600));
@@ -218,9 +218,9 @@ test("The room confirms a ballot that had to wait", async (t) => {
   const reconnect = await cutLine(ada);
   const release = await holdBallot(ada);
   await keys(ada, "Enter");
-  await hears(ada, "Invio in corso…");
+  await hears(ada, "focus: Invio in corso…");
   release();
-  await hears(ada, "focus: Non ancora inviato");
+  await hears(ada, "Non ancora inviato. Tavolo invia tutto da solo quando torna la linea.");
   await reconnect();
   await hears(ada, "Il tuo voto è registrato: A favore.");
 });
@@ -249,9 +249,9 @@ for (const { id, terms, button, confirm, recorded } of delayed) {
     await hears(ada, `focus: ${confirm}`);
     const release = await holdBallot(ada);
     await keys(ada, "Enter");
-    await hears(ada, "Invio in corso…");
+    await hears(ada, atStatus, "Invio in corso…");
     release();
-    await hears(ada, atStatus, /^Non ancora inviato\. .*(A favore|Rose|Tulipani)/);
+    await hears(ada, /^Non ancora inviato\. .*(A favore|Rose|Tulipani)/);
 
     await ada.route(/GetOwnBallots/, () => {}); // the page must not wait for the record to confirm
     await reconnect();

@@ -281,9 +281,9 @@ test("A ballot that comes too late is refused in plain words", async () => {
   await where.getByText("Non ancora inviato").waitFor();
   await asLead("CloseVoting", decision);
   await group.contexts.ada.unroute(cast);
-  await where.getByText("In questo momento la votazione non è aperta.").waitFor();
-  await press(where, "Ho capito");
-  await where.getByText("In questo momento la votazione non è aperta.").waitFor({ state: "detached" });
+  await ada.getByText("La votazione era già chiusa.").waitFor();
+  await press(ada.locator(".unsent"), "Ho capito");
+  await ada.getByText("La votazione era già chiusa.").waitFor({ state: "detached" });
 });
 
 test("Consent: the steps, an objection with its reason, integrated, and everyone asked again", async () => {

@@ -14,7 +14,7 @@ const midRange = 1000;
 // What is asserted is what makes the time, and is the same on every machine: how often the phone waits for the line, for what, and how much comes. The times
 // themselves, whose target is a second, are measured on request: PHONE_TIMES=1 node --test e2e/phone.test.mjs slows the processor down and tries five times.
 // Eight answers are the page and seven files at once; what is behind the links of the room is not among them.
-const answersMax = 8, bytesMax = 67 * 1024;
+const answersMax = 8, bytesMax = 69 * 1024;
 const path = `/w/${workspace}/s/${session}`, timed = Boolean(process.env.PHONE_TIMES), tries = timed ? 5 : 1;
 let tavolo, browser, slower;
 

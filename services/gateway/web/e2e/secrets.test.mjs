@@ -145,7 +145,7 @@ test("The last choice counts, or she is asked again", async (t) => {
   await page.reload();
   await becomes(() => voteButton(page).innerText(), "Vota");
   await voteButton(page).click();
-  await shows(page, /Forse il tuo ultimo voto non è arrivato/);
+  await shows(page, /Il tuo voto su «Andiamo al lago\?» forse non è arrivato/);
   await photograph(page, "secret-unsure");
   await page.getByLabel("Contro", { exact: true }).check();
   await press(page, "Metti nell'urna");

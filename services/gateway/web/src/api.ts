@@ -248,6 +248,9 @@ const patience = 20_000;
 // Refusal is an error that can be shown: what happened and what to do, as a message. One that passes says nothing about what was sent: the same may be accepted
 // in a moment.
 export class Refusal extends Error {
+  // Only for a command of the outbox: puts it back there as refused, for when no form shows this any more.
+  keep?: (() => void) | undefined;
+
   constructor(readonly says: Message, readonly code = "", readonly passes = false) {
     super(says.key);
   }
@@ -275,6 +278,24 @@ export async function ask<Q extends Question>(question: Q, request: Asks<Q>, sig
   const same = `${question} ${JSON.stringify(request)}`, answer = early.get(same) ?? post(question, request, { "Accept-Language": spoken.peek().language }, signal, person);
   early.delete(same);
   return await answer as Answers<Q>;
+}
+
+const insistAfter = 2000; // milliseconds before the next attempt
+
+// insist repeats a request until it succeeds or is refused for good.
+export async function insist<Q extends Question>(
+  question: Q,
+  request: Asks<Q>,
+  signal: AbortSignal,
+): Promise<Answers<Q>> {
+  for (;;) {
+    try {
+      return await ask(question, request, signal);
+    } catch (cause) {
+      if (signal.aborted || !(cause instanceof Refusal && cause.passes)) throw cause;
+      await new Promise((wake) => setTimeout(wake, insistAfter));
+    }
+  }
 }
 
 // Questions of the first screen that were put before the screen is there, each for one asker.
@@ -418,13 +439,13 @@ export function useAsked<T>(key: string, put: (signal: AbortSignal) => Promise<T
 }
 
 // useSlowly gives a sequence some time after it moved: what each screen asks anew for it is not asked by a whole room whenever somebody votes.
-export function useSlowly(sequence: string | undefined): string | undefined {
+export function useSlowly(sequence: string | undefined, wait = slowly): string | undefined {
   const [was, set] = useState(sequence), latest = useRef(sequence), moved = was !== sequence;
   latest.current = sequence;
   useEffect(() => {
-    const later = moved && setTimeout(() => set(latest.current), slowly * (1 + Math.random()));
+    const later = moved && setTimeout(() => set(latest.current), Math.min(wait, slowly) * (1 + Math.random()));
     return () => { if (later) clearTimeout(later); };
-  }, [moved]);
+  }, [moved, was]);
   return was;
 }
 const slowly = 15_000; // milliseconds

@@ -10,6 +10,7 @@ import { frame, inRoom, loadFrame, pageTitle } from "./parts/frame";
 import { Loaded, bring } from "./parts/loaded";
 import { Button } from "./parts/form";
 import { supplied } from "./parts/supplied";
+import { UnsentElsewhere } from "./parts/unsent";
 import { renew } from "./renew";
 import { hasLostRight, leadingRights } from "./rights";
 import { address, go, moves, route } from "./route";
@@ -25,7 +26,7 @@ export function App() {
     <>
       <a class="skip" href="#main" onClick={skip}>{t("web/skip")}</a>
       {around && <around.Header />}
-      <main id="main" tabIndex={-1} class={around ? "wrap framed" : "in-room"}>{!inRoom.value && <Announcer />}<Older />{!inRoom.value && <Above />}<Screen /></main>
+      <main id="main" tabIndex={-1} class={around ? "wrap framed" : "in-room"}>{!inRoom.value && <Announcer />}<Older />{!inRoom.value && <Above />}{inRoom.value !== "room" && <UnsentElsewhere />}<Screen /></main>
       {around && <around.Footer />}
     </>
   );

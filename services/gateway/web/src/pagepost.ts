@@ -73,6 +73,8 @@ export function showPage(page: Document, action: URL): void {
   }
   const unsentWork = document.querySelector(".top .waiting-holder");
   if (unsentWork) page.querySelector(".top nav")?.before(unsentWork);
+  const unsentNotices = document.querySelector("main > .unsent-holder");
+  if (unsentNotices) page.querySelector("main")?.prepend(unsentNotices);
 
   keepActions(page.body, action);
   document.title = page.title;

@@ -1,5 +1,5 @@
-// What a page of the server does for a note-taker (pagedevice.ts loads it): it sends what waits, says what is left, and
-// renews the copy.
+// What a page of the server does for the outbox (pagedevice.ts loads it): it sends what waits, says what is left, and
+// renews a note-taker's copy.
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { ask, groupOf, recordedIn } from "./api";
@@ -8,6 +8,7 @@ import { meetingOf, sendDraftsOnce, thingsIn, unsentEntries, watchKeeping, works
 import { LaterNote } from "./console/laternote";
 import { me, recognise } from "./me";
 import { outbox, startOutbox } from "./offline/outbox";
+import { UnsentElsewhere } from "./parts/unsent";
 import { initiativeOf } from "./route";
 import { chosen, languages, speak, t, withWords } from "./words";
 import { Waiting, hasArrived } from "./notetaker/waiting";
@@ -38,10 +39,13 @@ function Lack() {
 
 function show(): void {
   const holder = () => Object.assign(document.createElement("div"), { className: "waiting-holder" });
-  const [inHeader, inMain] = [holder(), holder()];
+  const [inHeader, onTop, inMain] = [holder(), holder(), holder()];
   document.querySelector(".top nav")?.before(inHeader);
   document.querySelector("main > nav")?.after(inMain);
+  onTop.className = "unsent-holder";
+  document.querySelector("main")?.prepend(onTop);
   render(<Waiting />, inHeader);
+  render(<UnsentElsewhere />, onTop);
   if (meetingOfPage) render(<Lack />, inMain);
 
   const askBeforePrinting = (event: Event) => {

@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { Refusal } from "../src/api";
-import { awaited, shownOf, standingOf } from "../src/deciding/ballots";
+import { awaited, standingOf } from "../src/deciding/ballots";
 import { castBy } from "../src/deciding/desk";
 import { turnoutOf } from "../src/deciding/turnout";
 import { gain, hundredOf, inHundred, width } from "../src/deciding/hundred";
@@ -167,23 +166,21 @@ test("A fraction in hundredths is never rounded to never or to always", () => {
 
 const waiting = (by: Partial<Unsent> = {}): Unsent => ({ id: "1", name: "DecisionService/CastBallots", request: { ballots: [{ participant: "u1", choice: "CHOICE_AGAINST" }] }, about: "ballot:d:u1", text: "", state: "waiting", ...by });
 
-test("A ballot is not given, waiting, in the log or refused; what waits is newer than the record", () => {
-  assert.deepEqual(standingOf([], undefined), { is: "none" });
-  assert.deepEqual(standingOf([], { choice: "CHOICE_UNSPECIFIED" }), { is: "none" });
-  assert.deepEqual(standingOf([], { choice: "CHOICE_FOR", enteredBy: "p1" }), { is: "sent", choice: "CHOICE_FOR", enteredBy: "p1" });
-  assert.deepEqual(standingOf([waiting()], { choice: "CHOICE_FOR" }), { is: "unsent", choice: "CHOICE_AGAINST", id: "1" });
-  const says = new Refusal({ key: "decision/too-late" }).says;
-  assert.deepEqual(standingOf([waiting({ refused: says })], { choice: "CHOICE_FOR" }), { is: "refused", choice: "CHOICE_AGAINST", id: "1", says });
-  assert.deepEqual(standingOf([waiting({ request: { advice: [{ participant: "u1", advice: "CHOICE_FOR" }] } })], undefined), { is: "unsent", choice: "CHOICE_FOR", id: "1" });
+const shown = (sources: Parameters<typeof standingOf>[0]) => `${standingOf(sources).is} ${standingOf(sources).choice}`;
+
+test("A waiting ballot is newer than the record", () => {
+  assert.equal(shown({}), "none undefined");
+  assert.equal(shown({ recorded: { choice: "CHOICE_UNSPECIFIED" } }), "none undefined");
+  assert.equal(shown({ recorded: { choice: "CHOICE_FOR" } }), "sent CHOICE_FOR");
+  assert.equal(shown({ recorded: { choice: "CHOICE_FOR" }, unsent: waiting() }), "unsent CHOICE_AGAINST");
+  assert.equal(shown({ unsent: waiting({ request: { advice: [{ participant: "u1", advice: "CHOICE_FOR" }] } }) }), "unsent CHOICE_FOR");
 });
 
-test("What was just sent shows until the record does, and no longer than that", () => {
-  const own = (choice: "CHOICE_FOR" | "CHOICE_AGAINST" | "CHOICE_ABSTAIN") => ({ participant: "u1", choice }), sent = { choice: "CHOICE_AGAINST", before: "CHOICE_FOR", answers: 3 } as const;
-  assert.equal(shownOf(own("CHOICE_FOR"), sent, 3)?.choice, "CHOICE_AGAINST"); // an answer from before
-  assert.equal(shownOf(own("CHOICE_FOR"), sent, 4)?.choice, "CHOICE_AGAINST"); // one that was on its way
-  assert.equal(shownOf(own("CHOICE_FOR"), sent, 5)?.choice, "CHOICE_FOR"); // changed back elsewhere
-  assert.equal(shownOf(own("CHOICE_ABSTAIN"), sent, 4)?.choice, "CHOICE_ABSTAIN"); // changed in another tab
-  assert.equal(shownOf(undefined, { ...sent, before: undefined }, 3)?.choice, "CHOICE_AGAINST");
+test("A delivered ballot shows until the record is as new", () => {
+  const arrived = { unsent: waiting(), receipt: { sequence: "10" } }, recorded = { choice: "CHOICE_FOR" } as const;
+  assert.equal(shown({ arrived }), "sent CHOICE_AGAINST");
+  assert.equal(shown({ arrived, recorded, readAt: "9" }), "sent CHOICE_AGAINST");
+  assert.equal(shown({ arrived, recorded, readAt: "10" }), "sent CHOICE_FOR");
 });
 
 test("One casts one's own ballot and those of proxies; awaited is who can vote and has not", () => {

@@ -5,7 +5,7 @@ import { me } from "../src/me";
 import { outbox, send, whyWaiting } from "../src/offline/outbox";
 import { type Lock, Outbox } from "../src/offline/outbox/box";
 import { Shelf } from "../src/offline/outbox/shelf";
-import { type Unsent, datingHeaders } from "../src/offline/outbox/unsent";
+import { type Unsent, datingHeaders, thisMoment } from "../src/offline/outbox/unsent";
 import type { Database } from "../src/offline/store/database";
 import { Store } from "../src/offline/store/store";
 import { Disk } from "./disk";
@@ -360,6 +360,55 @@ test("An entry is dated back if it waited, also if its page closed before the fi
     datingHeaders(entry("a", "g:s1", { state, written: { session: "g:s1", at: Date.now() - age } }));
   assert.deepEqual([isDated("sending", 0), isDated("waiting", 0), isDated("sending", 40 * 864e5)], [false, true, true]);
   assert.deepEqual(datingHeaders(entry("a", "g:s1", { state: "waiting" })), {});
+});
+
+const ballot = (id: string, more: Partial<Unsent> = {}): Unsent =>
+  entry(id, "", { name: "DecisionService/CastBallots", about: "ballot:d:u1", chosen: thisMoment(), ...more });
+
+const ageOf = (unsent: Unsent): number => Number(datingHeaders({ ...unsent, state: "waiting" })["Tavolo-Written-Ago"]);
+const hour = 3_600_000;
+
+test("A ballot's age outlasts sleep and a changed clock", () => {
+  const now = thisMoment();
+  const hoursOld = (chosen: typeof now) => Math.round(ageOf(ballot("a", { chosen })) / hour);
+
+  assert.equal(hoursOld({ ...now, at: now.at - 2 * hour }), 2, "the phone slept");
+  assert.equal(hoursOld({ ...now, at: now.at + hour, inPage: now.inPage - 2 * hour }), 2, "its clock was set back");
+  assert.equal(hoursOld({ at: now.at - 2 * hour, page: 1, inPage: -9 * hour }), 2, "an earlier page");
+});
+
+test("A change of mind is younger than the slow ballot before it", async () => {
+  const ages: number[] = [];
+  const box: Outbox = new Outbox(new Shelf(new Store(new Disk()), "k"), async (unsent) => {
+    ages.push(Math.round(ageOf(unsent) / hour));
+    if (unsent.id === "slow") box.add(ballot("change", { chosen: { ...thisMoment(), at: Date.now() - hour } }));
+    return {};
+  });
+  box.add(ballot("slow"));
+  await box.flush();
+  assert.deepEqual(ages, [0, 0]);
+});
+
+test("An objection is refused with its ballot, and keeps its words", async () => {
+  const { log, on, tell } = ledger();
+  const box = boxOn("k", new Disk(), tell);
+  on.refuses = "against";
+  box.add(ballot("against"));
+  box.add(entry("reason", "", { about: "objection:d:u1" }));
+  box.add(ballot("proxy", { about: "ballot:d:u2" }));
+  await box.flush();
+  assert.deepEqual([log, states(box)], [["proxy"], ["against refused", "reason refused"]]);
+});
+
+test("A refusal whose form is gone returns to the outbox", async () => {
+  const { on, tell } = ledger();
+  const box = boxOn("k", new Disk(), tell);
+  on.refuses = "late";
+  await say(box, "late").catch((refused: Refusal) => refused.keep?.());
+  assert.deepEqual(
+    box.unsent.value.map(({ text, state }) => [text, state]),
+    [["text late", "refused"]],
+  );
 });
 
 test("A later meeting does not overtake an earlier one of its group", async () => {

@@ -88,7 +88,7 @@ function Cast({ desk, who, slot, paper, now }: PaperProps & { paper: Signed; now
     unlocked = desk.d.box?.blind?.unlocked === true,
     [changing, setChanging] = useState(now && !receipt),
     [moves, setMoves] = useState(unlocked ? 0 : 1), // the button that was pressed is gone, so the focus moves here
-    doing = useDoing();
+    doing = useDoing({ holdsInput: true });
   const status = receipt
     ? t(who === desk.mine ? "web/secret-in" : "web/secret-in-other", { who: named(desk.all, who) })
     : t(unlocked ? "web/blind-vote-now" : "web/blind-wait");

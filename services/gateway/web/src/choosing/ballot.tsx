@@ -1,62 +1,38 @@
 // The ballot of a vote among several options, for the person here and for those who gave them a proxy. Like every
 // ballot it stays in the outbox until the server has recorded it.
-import { useEffect, useId, useLayoutEffect, useState } from "preact/hooks";
-import { ask, useAsked, useSlowly } from "../api";
-import { aboutAdvice, aboutBallot } from "../deciding/ballots";
+import { useId, useLayoutEffect, useState } from "preact/hooks";
+import { aboutChoice, isConsulted } from "../deciding/ballots";
 import { BallotStatus } from "../deciding/ballotstatus";
 import { Choices } from "../deciding/choices";
-import { useDelivered } from "../deciding/delivered";
-import { type Desk, castBy, of } from "../deciding/desk";
+import { cast, ownBallot, standingHere } from "../deciding/delivered";
+import type { Desk } from "../deciding/desk";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
-import type { OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
+import { ownElectors, useOwn } from "../deciding/voting";
+import type { GetOwnBallotsResponseJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson, SelectionJson } from "../gen/tavolo/event/v1/decision_pb";
-import { me } from "../me";
-import { Act, Trouble, useDoing } from "../meeting/doing";
-import { outbox, send, whyWaiting } from "../offline/outbox";
+import { Act } from "../meeting/doing";
+import { whyWaiting } from "../offline/outbox";
 import { closes } from "../parts/closes";
 import { focusOn, useProblem } from "../parts/form";
 import { Heading } from "../parts/heading";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
 import { OwnReaders } from "../parts/ownreaders";
+import { Unsent } from "../parts/unsent";
 import { useSpoken } from "../parts/voice";
-import { say, t, withWords } from "../words";
-import { type Marks, marksOf, said, same, selectionOf, shuffled } from "./marks";
+import { t, withWords } from "../words";
+import { type Marks, marksOf, said, selectionOf, shuffled } from "./marks";
 import { howToChoose, Picker } from "./picker";
 
 const twice = () => withWords(import("../deciding/twice"), "entering");
 
 // at is the person whose ballot opens at once, because the button for it was pressed elsewhere.
 export function Choosing({ desk, at }: { desk: Desk; at?: string | undefined }) {
-  const { d, mine = "", workspace, session, sequence } = desk,
-    electors = d.electors ?? [],
-    slow = useSlowly(sequence);
-  const asks = electors.filter((e) => e.participant === mine && e.standing === "STANDING_CONSULTED"),
-    casts = [...asks, ...castBy(mine, electors)],
-    whose = casts.map((e) => e.participant);
-  const theirs = [...(d.ballots ?? []), ...(d.advice ?? [])].filter((b) => whose.includes(b.participant));
-  const asked = useAsked(
-    mine && casts.length > 0 ? JSON.stringify([desk.id, mine, slow, me.value?.mergedSeats, theirs]) : "",
-    (signal) =>
-      mine && casts.length > 0
-        ? ask(
-            "DecisionService/GetOwnBallots",
-            { workspace, session, participant: mine, atLeastSequence: sequence },
-            signal,
-          )
-        : Promise.resolve(undefined),
-  );
-  const own = asked.data?.ballots ?? [];
+  const ballots = useOwn(desk);
   return (
     <>
-      {casts.map((e) => (
-        <Slip
-          key={e.participant}
-          desk={desk}
-          e={e}
-          now={e.participant === at}
-          own={own.find((b) => b.decision === desk.id && b.participant === e.participant)}
-        />
+      {ownElectors(desk).map((e) => (
+        <Slip key={e.participant} desk={desk} e={e} now={e.participant === at} ballots={ballots} />
       ))}
     </>
   );
@@ -66,54 +42,32 @@ interface SlipProps {
   desk: Desk;
   e: ElectorJson;
   now: boolean;
-  own: OwnBallotJson | undefined;
+  ballots: GetOwnBallotsResponseJson | undefined;
 }
 
-function Slip({ desk, e, now, own }: SlipProps) {
+function Slip({ desk, e, now, ballots }: SlipProps) {
   const { d } = desk,
     who = e.participant ?? "",
-    advises = e.standing === "STANDING_CONSULTED",
-    proxy = who !== desk.mine,
-    about = advises ? aboutAdvice(desk.id, who) : aboutBallot(desk.id, who);
-  const [sent, setSent] = useState<SelectionJson | undefined>(undefined),
-    [changing, setChanging] = useState(now),
+    advises = isConsulted(e),
+    proxy = who !== desk.mine;
+  const [changing, setChanging] = useState(now),
     [done, setDone] = useState(0),
-    heading = useId(),
-    doing = useDoing();
-  const waiting = outbox()
-      .unsent.value.filter((u) => u.about === about)
-      .at(-1),
-    recorded = sent ?? own?.selection;
-  useDelivered((command) => {
-    if (command.about === about) setSent(chosenIn(command.request));
-  });
-  useEffect(() => {
-    if (sent && same(sent, own?.selection)) setSent(undefined); // the record now contains it
-  }, [own]);
-  const cast = async (selection: SelectionJson) => {
-    let arrived = false;
-    const ok = await doing.work(async () => {
-      outbox().dropAbout(about);
-      arrived = advises
-        ? await send("DecisionService/GiveAdvice", { ...of(desk), advice: [{ participant: who, selection }] }, about)
-        : await send("DecisionService/CastBallots", { ...of(desk), ballots: [{ participant: who, selection }] }, about);
-    });
-    if (!ok) return;
-    if (arrived) setSent(selection);
+    heading = useId();
+  const own = ownBallot(ballots, d, e),
+    { is, selection, unsent, origin } = standingHere(d, e, ballots);
+  const choose = (selection: SelectionJson | undefined) => {
+    cast(desk, e, { selection });
     setChanging(false);
     setDone(done + 1);
   };
-  const unsent = waiting && !waiting.refused ? chosenIn(waiting.request) : undefined,
-    why = waiting && whyWaiting(waiting),
-    entered = !sent && !proxy && own?.origin === "BALLOT_ORIGIN_ENTERED" && !waiting;
+  const why = whyWaiting(unsent),
+    entered = !proxy && origin === "BALLOT_ORIGIN_ENTERED";
   const enteredBy = own?.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates");
   const enteredNote = entered && t("web/entered-for-you", { who: enteredBy });
   useSpoken(enteredNote); // also while the choices are open, and hide it
-  const status = unsent
-    ? `${t("web/chosen-waits", { what: said(d, unsent) })} ${why ? t(why) : ""}`
-    : recorded
-      ? t("web/chosen-is", { what: said(d, recorded) })
-      : t(own?.withheld ? "web/vote-withheld" : "web/chosen-none-yet");
+  const status = selection
+    ? `${t(unsent ? "web/chosen-waits" : "web/chosen-is", { what: said(d, selection) })}${why ? ` ${t(why)}` : ""}`
+    : t(own?.withheld ? "web/vote-withheld" : "web/chosen-none-yet");
   return (
     <article class={`ballot ${proxy ? "for-another" : ""}`} aria-labelledby={heading}>
       <Heading id={heading}>
@@ -121,39 +75,24 @@ function Slip({ desk, e, now, own }: SlipProps) {
           who: named(desk.all, who),
         })}
       </Heading>
-      <BallotStatus
-        class={`given ${unsent ? "unsent" : recorded ? "sent" : "none"}`}
-        text={status}
-        unsent={unsent && waiting}
-        moves={done}
-      />
-      {waiting?.refused && (
-        <div role="alert" class="trouble">
-          <p>
-            <strong>{t("web/vote-refused")}</strong> {say(waiting.refused)}
-          </p>
-          <Act look="small" onClick={() => outbox().drop(waiting.id)}>
-            {t("web/vote-understood")}
-          </Act>
-        </div>
-      )}
-      {entered && !changing && own?.selection && (
+      <BallotStatus class={`given ${is}`} text={status} unsent={unsent} moves={done} />
+      <Unsent about={aboutChoice(d, e)} all={desk.all} />
+      {entered && !changing && (
         <div class="notice">
           <p>{enteredNote}</p>
-          <Act look="main" class="wide" busy={doing.busy} onClick={() => void cast(own.selection ?? {})}>
+          <Act look="main" class="wide" onClick={() => choose(selection)}>
             {t("web/entered-right")}
           </Act>
         </div>
       )}
-      {!changing && !sent && !proxy && own?.selection && own.otherSelection && (
+      {!changing && !unsent && !proxy && own?.selection && own.otherSelection && (
         <Loaded file={twice}>
           {(m) => (
             <m.VotedTwice
               counts={said(d, own.selection ?? {})}
               other={said(d, own.otherSelection ?? {})}
-              busy={doing.busy}
-              keep={() => void cast(own.selection ?? {})}
-              take={() => void cast(own.otherSelection ?? {})}
+              keep={() => choose(own.selection)}
+              take={() => choose(own.otherSelection)}
             />
           )}
         </Loaded>
@@ -162,28 +101,21 @@ function Slip({ desk, e, now, own }: SlipProps) {
         <Choose
           desk={desk}
           who={who}
-          was={marksOf(unsent ?? recorded)}
-          voted={recorded !== undefined || unsent !== undefined}
-          busy={doing.busy}
-          cast={cast}
+          was={marksOf(selection)}
+          voted={is !== "none"}
+          choose={choose}
           leave={() => {
             forgetChoice(desk.id);
             setChanging(false);
           }}
         />
       ) : (
-        <Act look={recorded || unsent ? "plain" : "main"} class="wide" onClick={() => setChanging(true)}>
-          {t(recorded || unsent ? "web/choice-change" : "web/choice-now")}
+        <Act look={selection ? "plain" : "main"} class="wide" onClick={() => setChanging(true)}>
+          {t(selection ? "web/choice-change" : "web/choice-now")}
         </Act>
       )}
-      <Trouble of={doing} all={desk.all} />
     </article>
   );
-}
-
-function chosenIn(request: object): SelectionJson | undefined {
-  const r = request as { ballots?: { selection?: SelectionJson }[]; advice?: { selection?: SelectionJson }[] };
-  return r.ballots?.[0]?.selection ?? r.advice?.[0]?.selection;
 }
 
 interface ChooseProps {
@@ -191,12 +123,11 @@ interface ChooseProps {
   who: string;
   was: Marks;
   voted: boolean;
-  busy: boolean;
-  cast: (selection: SelectionJson) => Promise<void>;
+  choose: (selection: SelectionJson) => void;
   leave: () => void;
 }
 
-function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
+function Choose({ desk, who, was, voted, choose, leave }: ChooseProps) {
   const { d } = desk,
     [marks, set] = useState(was),
     [lacks, setLacks] = useProblem(),
@@ -209,7 +140,7 @@ function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
     if (empty) focusOn(id);
     else {
       forgetChoice(desk.id);
-      void cast(selection);
+      choose(selection);
     }
   };
   return (
@@ -236,7 +167,7 @@ function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
       {d.closesAt && <p class="note d-block">{closes(d)}</p>}
       <OwnReaders named line={who === desk.mine ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot"} />
       <div class="acts">
-        <Act look="main" class="wide" submit busy={busy}>
+        <Act look="main" class="wide" submit>
           {t("web/choice-confirm")}
         </Act>
         <Act look="small" onClick={leave}>

@@ -24,14 +24,6 @@ export const selectionOf = (marks: Marks): SelectionJson => ({
     .map(([option, number]): MarkJson => ({ option, number })),
 });
 
-// same reports whether two selections have the same marks in any order.
-export function same(a: SelectionJson | undefined, b: SelectionJson | undefined): boolean {
-  const one = marksOf(a),
-    two = marksOf(b),
-    ids = Object.keys(one);
-  return ids.length === Object.keys(two).length && ids.every((id) => one[id] === two[id]);
-}
-
 // inOrder returns the options that have a rank, the best first.
 export const inOrder = (marks: Marks): string[] =>
   Object.keys(marks)

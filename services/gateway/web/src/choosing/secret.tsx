@@ -3,41 +3,35 @@
 import { effect, untracked } from "@preact/signals";
 import { Fragment } from "preact";
 import { useId, useState } from "preact/hooks";
-import { aboutBallot } from "../deciding/ballots";
+import { type Chosen, aboutBallot } from "../deciding/ballots";
 import { BallotStatus } from "../deciding/ballotstatus";
-import { ballotsOf, isChanging, noteChanging, noteInBox } from "../deciding/box";
-import { type Desk, castBy, of } from "../deciding/desk";
+import { ballotsOf, isInBox, noteInBox } from "../deciding/box";
+import { cast, ownBallot, standingHere } from "../deciding/delivered";
+import { type Desk, castBy } from "../deciding/desk";
 import { forgetChoice } from "../deciding/unconfirmed";
 import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
-import { Act, byName } from "../meeting/doing";
-import { castSecret, isSecret, outbox, whyWaiting } from "../offline/outbox";
+import { Act } from "../meeting/doing";
+import { isSecret, outbox, whyWaiting } from "../offline/outbox";
 import { Heading } from "../parts/heading";
 import { named } from "../parts/people";
 import { Loaded } from "../parts/loaded";
-import { say, t, withWords } from "../words";
+import { Unsent } from "../parts/unsent";
+import { t, withWords } from "../words";
 import { codeOf, OwnReceipt } from "./receipt";
 import { Choose } from "./secretchoice";
 
 const blindBallot = () => withWords(import("../blind/ballot"), "blind"),
   blindCheck = () => withWords(import("../blind/check"), "blind");
 
-// A ballot can arrive long after its form has closed. One that was replaced meanwhile has left the outbox.
+// A ballot can arrive long after its form has closed.
 effect(() => {
   const { unsent } = outbox().delivered.value ?? {};
   if (!unsent || !isSecret(unsent)) return;
 
   const { decision, participant } = unsent.request as { decision: string; participant: string };
-  const isLatest = outbox()
-    .unsent.peek()
-    .some(({ id }) => id === unsent.id);
-  if (!isLatest) return;
-
-  untracked(() => {
-    noteChanging(decision, participant, false);
-    noteInBox(decision, participant, 1);
-  });
+  untracked(() => noteInBox(decision, participant, 1));
 });
 
 // at is the person whose ballot opens at once, because the button for it was pressed elsewhere.
@@ -68,7 +62,7 @@ export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
                 )}
               </Loaded>
             ) : (
-              <Slip desk={desk} e={e} now={now} own={ownOf(asked, desk, e)} />
+              <Slip desk={desk} e={e} now={now} own={ownBallot(asked, desk.d, e)} />
             )}
           </Fragment>
         );
@@ -77,14 +71,11 @@ export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
   );
 }
 
-const ownOf = (asked: ReturnType<typeof useOwn>, desk: Desk, e: ElectorJson) =>
-  asked.ballots?.ballots?.find((b) => b.decision === desk.id && b.participant === e.participant);
-
 // SlipWithoutPaper is the ballot of a person who has no paper in a blind vote. The server knows whose it is, so it asks
 // for its receipt as in any secret vote.
 function SlipWithoutPaper({ desk, e, now }: Omit<SlipProps, "own">) {
   const asked = useOwn({ ...desk, d: { ...desk.d, box: {} } }, [e]);
-  return <Slip desk={desk} e={e} now={now} own={ownOf(asked, desk, e)} />;
+  return <Slip desk={desk} e={e} now={now} own={ownBallot(asked, desk.d, e)} />;
 }
 
 interface SlipProps {
@@ -122,27 +113,18 @@ function Slip({ desk, e, now, own }: SlipProps) {
   const [changing, setChanging] = useState(now),
     [done, setDone] = useState(0),
     heading = useId();
-  const waiting = outbox()
-      .unsent.value.filter((u) => u.about === about)
-      .at(-1),
-    why = waiting && whyWaiting(waiting),
+  const { unsent } = standingHere(desk.d, e),
+    why = whyWaiting(unsent),
     there = ballotsOf(desk.d).some((b) => b.participant === who),
-    isUnsure = isChanging(desk.id, who),
-    voted = there || isUnsure || waiting !== undefined;
-  const unsent = waiting?.refused ? undefined : waiting;
+    voted = isInBox(desk.id, who) || unsent !== undefined;
   const settled = there
     ? t(proxy ? "web/secret-in-other" : "web/secret-in", name)
-    : isUnsure
+    : voted
       ? ""
       : t("web/vote-none-yet");
   const status = unsent ? `${t("web/secret-waits")} ${why ? t(why) : ""}` : settled;
-  const dismiss = () => {
-    outbox().dropAbout(about);
-    noteChanging(desk.id, who, false);
-  };
-  const cast = (said: object) => {
-    if (voted) noteChanging(desk.id, who, true);
-    castSecret({ ...of(desk), participant: who, ...said }, about);
+  const choose = (chosen: Chosen) => {
+    cast(desk, e, chosen);
     setChanging(false);
     setDone(done + 1);
   };
@@ -155,17 +137,7 @@ function Slip({ desk, e, now, own }: SlipProps) {
         unsent={unsent}
         moves={done}
       />
-      {waiting?.refused && (
-        <div role="alert" class="trouble">
-          <p>
-            <strong>{t("web/vote-refused")}</strong> {say(byName(waiting.refused, desk.all))}
-          </p>
-          <Act look="small" onClick={dismiss}>
-            {t("web/vote-understood")}
-          </Act>
-        </div>
-      )}
-      {isUnsure && !waiting && <p class="notice">{t("web/secret-unsure")}</p>}
+      <Unsent about={about} all={desk.all} />
       {own?.wasMerged && there && !changing && <p class="notice">{t("web/secret-twice")}</p>}
       {changing ? (
         <Choose
@@ -173,15 +145,15 @@ function Slip({ desk, e, now, own }: SlipProps) {
           who={who}
           voted={voted}
           limit={t("web/secret-limit")}
-          cast={cast}
+          cast={choose}
           leave={() => {
             forgetChoice(desk.id);
             setChanging(false);
           }}
         />
       ) : (
-        <Act look={there || waiting ? "plain" : "main"} class="wide" onClick={() => setChanging(true)}>
-          {t(there || waiting ? "web/vote-change" : "web/vote-now")}
+        <Act look={there || unsent ? "plain" : "main"} class="wide" onClick={() => setChanging(true)}>
+          {t(there || unsent ? "web/vote-change" : "web/vote-now")}
         </Act>
       )}
       {own?.receipt && there && !changing && <OwnReceipt receipt={own.receipt} />}

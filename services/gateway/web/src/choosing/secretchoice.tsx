@@ -1,7 +1,7 @@
 // The form in which a person fills in a secret ballot.
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { Given } from "../deciding/ballots";
+import type { Chosen, Given } from "../deciding/ballots";
 import type { Desk } from "../deciding/desk";
 import { Choices } from "../deciding/choices";
 import { abstainLabel } from "../parts/rulenotes";
@@ -25,7 +25,7 @@ interface ChooseProps {
   limit: string;
   // Why the ballot could not be sent, shown above the button that sends it again.
   trouble?: ComponentChildren;
-  cast: (said: object) => unknown;
+  cast: (chosen: Chosen) => unknown;
   leave: () => void;
 }
 

@@ -1,40 +1,58 @@
-// Where a ballot stands: not given, on its way, in the log, or refused. What is in the outbox is newer than what the record says.
+// Where a ballot stands: not given, on its way, or in the log. What is in the outbox is newer than what the record says.
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
-import type { BallotOriginJson, ChoiceJson, ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
-import type { Unsent } from "../offline/outbox";
-import type { Message } from "../words";
+import type { BallotOriginJson, ChoiceJson, ElectorJson, SelectionJson } from "../gen/tavolo/event/v1/decision_pb";
+import type { Delivery, Unsent } from "../offline/outbox";
 import { ballotsOf, onSlips } from "./box";
 import { votes } from "./desk";
 
 export type Given = Extract<ChoiceJson, string>;
 
-export type Standing =
-  | { is: "none" }
-  | { is: "unsent"; choice: Given; id: string }
-  | { is: "sent"; choice: Given; enteredBy?: string | undefined; origin?: BallotOriginJson | undefined }
-  | { is: "refused"; choice: Given; id: string; says: Message };
+// Chosen has a choice, or a selection in a vote among options.
+export interface Chosen {
+  choice?: Given | undefined;
+  selection?: SelectionJson | undefined;
+}
 
-// Recorded is a ballot as the record has it.
-export interface Recorded { choice?: ChoiceJson; enteredBy?: string; origin?: BallotOriginJson }
+export interface Standing extends Chosen {
+  is: "none" | "unsent" | "sent";
+  unsent?: Unsent;
+  enteredBy?: string | undefined;
+  origin?: BallotOriginJson | undefined;
+}
 
 // aboutBallot names the ballots of somebody in a decision in the outbox.
 export const aboutBallot = (decision: string, participant: string): string => `ballot:${decision}:${participant}`;
-export const aboutAdvice = (decision: string, participant: string): string => `advice:${decision}:${participant}`;
 export const aboutObjection = (decision: string, participant: string): string => `objection:${decision}:${participant}`;
 
-const stated = (choice: string | number | undefined): choice is Given => typeof choice === "string" && choice !== "CHOICE_UNSPECIFIED";
+export const isConsulted = (e: ElectorJson): boolean => e.standing === "STANDING_CONSULTED";
 
-// standingOf reads where a ballot stands, from the outbox and from the record.
-export function standingOf(waiting: Unsent[], own: Recorded | undefined): Standing {
-  const last = waiting.at(-1), choice = last && choiceIn(last.request);
-  if (last && choice) return last.refused ? { is: "refused", choice, id: last.id, says: last.refused } : { is: "unsent", choice, id: last.id };
-  return own && stated(own.choice) ? { is: "sent", choice: own.choice, ...(own.enteredBy ? { enteredBy: own.enteredBy } : {}), ...(own.origin ? { origin: own.origin } : {}) } : { is: "none" };
+// aboutChoice names an elector's ballot or advice.
+export const aboutChoice = ({ id = "" }: DecisionViewJson, e: ElectorJson): string =>
+  isConsulted(e) ? `advice:${id}:${e.participant}` : aboutBallot(id, e.participant ?? "");
+
+interface Sources {
+  unsent?: Unsent | undefined;
+  // The last ballot that this tab delivered.
+  arrived?: Delivery | undefined;
+  recorded?: OwnBallotJson | undefined;
+  // The sequence at which `recorded` was read.
+  readAt?: string | undefined;
 }
 
-export function choiceIn(request: object): Given | undefined {
-  const r = request as { ballots?: { choice?: ChoiceJson }[]; advice?: { advice?: ChoiceJson }[] };
-  const choice = r.ballots?.[0]?.choice ?? r.advice?.[0]?.advice;
-  return stated(choice) ? choice : undefined;
+// standingOf takes the newest of what is known about a ballot.
+export function standingOf({ unsent, arrived, recorded, readAt }: Sources): Standing {
+  if (unsent) return { is: "unsent", ...chosenIn(unsent.request), unsent };
+  if (arrived && (!recorded || Number(arrived.receipt.sequence) > Number(readAt))) return { is: "sent", ...chosenIn(arrived.unsent.request) };
+
+  const { selection, enteredBy, origin } = recorded ?? {};
+  const choice = recorded?.choice === "CHOICE_UNSPECIFIED" ? undefined : (recorded?.choice as Given | undefined);
+  return choice || selection ? { is: "sent", choice, selection, enteredBy, origin } : { is: "none" };
+}
+
+// chosenIn finds nothing in a secret ballot.
+export function chosenIn(request: object): Chosen {
+  const { ballots, advice } = request as { ballots?: Chosen[]; advice?: (Chosen & { advice?: Given })[] };
+  return { choice: ballots?.[0]?.choice ?? advice?.[0]?.advice, selection: (ballots ?? advice)?.[0]?.selection };
 }
 
 // awaited gives the electors who can vote now and have not.
@@ -49,13 +67,3 @@ const owing = (d: DecisionViewJson, mine: string | undefined, unsent: Unsent[]):
     (e.proxy ? e.proxy.to : e.participant) === mine && !unsent.some((u) => u.about === aboutBallot(d.id ?? "", e.participant ?? "") && !u.refused));
 
 export const awaits = (d: DecisionViewJson, mine: string | undefined, unsent: Unsent[]): boolean => owing(d, mine, unsent).length > 0;
-
-// Sent is a ballot that went into the log from here, while the record that was read does not show it yet.
-export interface Sent { choice: Given; before: Given | undefined; answers: number }
-
-// shownOf prefers what was just sent to an answer that was on its way already, for at most two answers: then the record is right, whoever changed it.
-export function shownOf(own: OwnBallotJson | undefined, sent: Sent | undefined, answers: number): Recorded | undefined {
-  if (!sent || own?.choice === sent.choice) return own;
-  const before = stated(own?.choice) ? own.choice : undefined;
-  return before === sent.before && answers - sent.answers < 2 ? { choice: sent.choice } : own;
-}

@@ -2,9 +2,9 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Unsent } from "../offline/outbox";
+import { useIsSending } from "../parts/sending";
 import { speakAloud } from "../parts/voice";
 import { t } from "../words";
-import { NotYetSent, useIsSending } from "./sending";
 
 interface Props {
   class: string;
@@ -35,7 +35,8 @@ export function BallotStatus({ class: look, text, unsent, moves, sign }: Props) 
   return (
     // biome-ignore lint/a11y/useSemanticElements: the role only gives the line a name, and a fieldset is for controls.
     <p role="group" aria-label={t("web/vote-status")} ref={line} tabIndex={-1} class={look}>
-      {sign} {unsent ? <NotYetSent ballot={unsent}>{text}</NotYetSent> : text}
+      {sign} {unsent && !isSending && <strong class="state waits">{t("web/vote-unsent")}</strong>}{" "}
+      {isSending ? t("web/vote-sending") : text}
     </p>
   );
 }

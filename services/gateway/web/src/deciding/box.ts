@@ -2,7 +2,7 @@
 // tells each voter alone that theirs was cast.
 import { signal } from "@preact/signals";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { keep, kept } from "../parts/kept";
+import { isLost, outbox } from "../offline/outbox";
 
 // The cast ballots of the person here and of those who gave them a proxy: by decision and participant, how often each
 // was cast from this page. Each time replaces the receipt.
@@ -18,23 +18,18 @@ export function noteInBox(decision: string, participant: string, cast = 0): void
     there.value = { ...there.value, [decision]: { ...known, [participant]: (known[participant] ?? 0) + cast } };
 }
 
-const changeKey = (decision: string, participant: string): string => `changing:${decision}:${participant}`;
+export const isInBox = (decision: string, participant: string): boolean =>
+  there.value[decision]?.[participant] !== undefined;
 
-// noteChanging remembers, without the choice, that a ballot is on its way to replace another. If the page closes first,
-// the earlier ballot is in the box, and the voter must not take it for her new one.
-export function noteChanging(decision: string, participant: string, isOnItsWay: boolean): void {
-  keep(changeKey(decision, participant), isOnItsWay || undefined);
-  there.value = { ...there.value };
-}
-
-export const isChanging = (decision: string, participant: string): boolean =>
-  kept(changeKey(decision, participant)) === true;
+// After a change that may not have arrived, the voter must not take the ballot in the box for her new one.
+const isUnsure = (decision: string, participant: string): boolean =>
+  outbox().unsent.value.some((u) => isLost(u) && u.about.endsWith(`:${decision}:${participant}`));
 
 // ballotsOf returns the ballots of a decision, and in an open secret vote only those that this device knows to be final.
 export const ballotsOf = (d: DecisionViewJson): { participant?: string; cast?: number }[] =>
   boxed(d) && d.phase === "DECISION_PHASE_OPEN"
     ? Object.entries(there.value[d.id ?? ""] ?? {})
-        .filter(([participant]) => !isChanging(d.id ?? "", participant))
+        .filter(([participant]) => !isUnsure(d.id ?? "", participant))
         .map(([participant, cast]) => ({ participant, cast }))
     : (d.ballots ?? []);
 

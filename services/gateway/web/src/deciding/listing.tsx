@@ -2,7 +2,7 @@
 // later.
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { ask, useAsked } from "../api";
+import { ask, insist, useAsked } from "../api";
 import type { DecisionViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { follow } from "../live";
 import { may } from "../me";
@@ -11,7 +11,6 @@ import { people } from "../parts/people";
 import { Loading } from "../parts/screen";
 import { initiativeOf } from "../route";
 import type { Desk } from "./desk";
-import { insist } from "./lists";
 
 // useLists returns the decision with its voter lists if `wanted` is set and the person here may read them, and
 // otherwise unchanged.

@@ -4,9 +4,9 @@ import { Choosing, Secret, several } from "../choosing/later";
 import { me } from "../me";
 import { Spoken } from "../parts/voice";
 import { t } from "../words";
-import { type Given, standingOf } from "./ballots";
 import { boxed, onSlips } from "./box";
 import { choiceName } from "./choicename";
+import { ownBallot, standingHere } from "./delivered";
 import { type Desk, castBy, followsRoom, listed } from "./desk";
 import { Proxied } from "./proxied";
 import { Ballot, useOwn, whoLeads } from "./voting";
@@ -16,7 +16,7 @@ export function Voting({ desk }: { desk: Desk }) {
     electors = d.electors ?? [];
   const own = mine === undefined ? undefined : electors.find((e) => e.participant === mine);
   const cast = mine === undefined ? [] : castBy(mine, electors);
-  const asked = useOwn(desk, cast);
+  const ballots = useOwn(desk);
   if (!desk.takesPart || !mine || !listed(d)) return null;
   if (!own && cast.length === 0)
     return (
@@ -55,18 +55,11 @@ export function Voting({ desk }: { desk: Desk }) {
       {own && !own.recused && own.standing === "STANDING_INFORMED" && (
         <p class="note d-block">{t("web/vote-informed")}</p>
       )}
-      {own?.standing === "STANDING_CONSULTED" && (
-        <Ballot
-          desk={desk}
-          e={own}
-          advice={d.advice?.find((a) => a.participant === mine)?.advice as Given | undefined}
-          answers={0}
-        />
-      )}
+      {own?.standing === "STANDING_CONSULTED" && <Ballot desk={desk} e={own} ballots={ballots} />}
       {cast.map((e) => {
-        const ballot = asked.ballots?.ballots?.find((b) => b.decision === desk.id && b.participant === e.participant);
+        const ballot = ownBallot(ballots, d, e);
         if (e.participant === mine && !e.present && !ballot?.open) {
-          const given = standingOf([], ballot); // whoever voted and left has voted
+          const given = standingHere(d, e, ballots); // whoever voted and left has voted
           if (given.is === "sent")
             return (
               <p key={e.participant} class="notice">
@@ -83,9 +76,7 @@ export function Voting({ desk }: { desk: Desk }) {
             </Fragment>
           );
         }
-        return (
-          <Ballot key={`${e.participant} ${d.consentRound}`} desk={desk} e={e} own={ballot} answers={asked.answers} />
-        );
+        return <Ballot key={`${e.participant} ${d.consentRound}`} desk={desk} e={e} ballots={ballots} />;
       })}
     </>
   );

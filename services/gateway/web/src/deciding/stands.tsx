@@ -12,7 +12,7 @@ import { After, Closed, Disputed, Lead, Objections, Proposal, Rounds, Rule } fro
 import { turnoutOf } from "./turnout";
 import { Unconfirmed } from "./unconfirmed";
 import { Voting } from "./ownballots";
-import { Unsent, whoLeads } from "./voting";
+import { whoLeads } from "./voting";
 
 const posed = () => withWords(import("./posed"), "charter");
 const Posed = (props: { desk: Desk }) => <Loaded file={posed}>{(m) => <m.Posed {...props} />}</Loaded>;
@@ -37,7 +37,7 @@ export function Standing({ desk, page = false }: { desk: Desk; page?: boolean })
   );
 }
 
-// Preamble is what comes before the vote or the result: disputes, the text, and ballots that did not count.
+// Preamble is what comes before the vote or the result: disputes, the text, and a choice that was not confirmed.
 export function Preamble({ desk }: { desk: Desk }) {
   const { d } = desk;
   return (
@@ -49,7 +49,6 @@ export function Preamble({ desk }: { desk: Desk }) {
         (d.disputes ?? []).length > 0 ||
         (d.correctedBallots ?? []).length > 0) && <Disputed desk={desk} />}
       <Proposal desk={desk} />
-      {d.phase !== "DECISION_PHASE_OPEN" && <Unsent desk={desk} />}
       <Unconfirmed d={d} leads={whoLeads(desk)} />
     </>
   );

@@ -11,20 +11,19 @@ interface Props {
   // Descriptions of the two ballots: the one that counts until the person chooses, and the other one.
   counts: string;
   other: string;
-  busy: boolean;
   keep: () => void;
   take: () => void;
 }
 
-export function VotedTwice({ counts, other, busy, keep, take }: Props) {
+export function VotedTwice({ counts, other, keep, take }: Props) {
   return (
     <div class="notice">
       <p>{t("web/voted-twice", { counts, other })}</p>
       <div class="acts">
-        <Act look="main" class="wide" busy={busy} onClick={keep}>
+        <Act look="main" class="wide" onClick={keep}>
           {t("web/voted-twice-this", { what: counts })}
         </Act>
-        <Act look="main" class="wide" busy={busy} onClick={take}>
+        <Act look="main" class="wide" onClick={take}>
           {t("web/voted-twice-this", { what: other })}
         </Act>
       </div>
@@ -35,21 +34,19 @@ export function VotedTwice({ counts, other, busy, keep, take }: Props) {
 interface BallotProps {
   desk: Desk;
   own: OwnBallotJson;
-  busy: boolean;
-  cast: (choice: Given) => Promise<void>;
+  cast: (choice: Given) => void;
   edit: () => void;
 }
 
 // BallotTwice is VotedTwice for a vote for and against.
-export function BallotTwice({ desk, own, busy, cast, edit }: BallotProps) {
+export function BallotTwice({ desk, own, cast, edit }: BallotProps) {
   const { choice, otherChoice } = own as { choice: Given; otherChoice: Given };
   const settle = (which: Given) =>
-    which === "CHOICE_AGAINST" && inRounds(desk.d.charter?.rule) ? edit() : void cast(which); // it needs a reason
+    which === "CHOICE_AGAINST" && inRounds(desk.d.charter?.rule) ? edit() : cast(which); // it needs a reason
   return (
     <VotedTwice
       counts={choiceName(desk, choice)}
       other={choiceName(desk, otherChoice)}
-      busy={busy}
       keep={() => settle(choice)}
       take={() => settle(otherChoice)}
     />

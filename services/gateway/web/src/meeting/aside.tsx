@@ -1,10 +1,8 @@
 // Things that concern the person here but not the current item: a hand still raised on another item, a vote open
-// elsewhere, a request to lead the session, a ballot that arrived too late. They stand below the main button, so that
-// they move nothing above.
+// elsewhere, a request to lead the session. They stand below the main button, so that they move nothing above.
 import { awaits } from "../deciding/ballots";
 import { deskOf, lapsedProxy, ownProxy } from "../deciding/desk";
 import { Proxied } from "../deciding/proxied";
-import { Unsent } from "../deciding/voting";
 import { isPrivate, useUnasked } from "../entering/unasked";
 import { outbox } from "../offline/outbox";
 import { Loaded } from "../parts/loaded";
@@ -34,11 +32,6 @@ export function Aside({ here }: { here: Here }) {
     : undefined;
   return (
     <div class="aside">
-      {(current(here.view)?.decisions ?? [])
-        .filter((d) => d.phase !== "DECISION_PHASE_OPEN")
-        .map((d) => (
-          <Unsent key={d.id} desk={deskOf(here.workspace, d, here.view, [], here.view.sequence ?? "0")} />
-        ))}
       {items
         .flatMap((i) => i.decisions ?? [])
         .filter((d) => ownProxy(d, here.mine) || lapsedProxy(d, here.mine))

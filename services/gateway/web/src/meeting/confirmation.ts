@@ -1,5 +1,5 @@
 // Confirms in the room's status line that a ballot is in the log.
-import { choiceIn, type Given } from "../deciding/ballots";
+import { chosenIn, type Given } from "../deciding/ballots";
 import { choiceName } from "../deciding/choicename";
 import { useDelivered } from "../deciding/delivered";
 import { type Desk, deskOf } from "../deciding/desk";
@@ -10,7 +10,7 @@ import type { Key } from "../words";
 import type { Here } from "./here";
 
 // confirmBallot has no choice for a secret ballot, or for one among options.
-export function confirmBallot(desk: Desk, who: string, choice: Given | undefined, isAdvice: boolean): void {
+function confirmBallot(desk: Desk, who: string, choice: Given | undefined, isAdvice: boolean): void {
   const ballot: Key = who === desk.mine ? "web/vote-recorded" : "web/vote-recorded-other";
   announce({
     key: me.value?.shared || !choice ? "web/vote-recorded-shared" : isAdvice ? "web/advice-recorded" : ballot,
@@ -18,7 +18,7 @@ export function confirmBallot(desk: Desk, who: string, choice: Given | undefined
   });
 }
 
-// useConfirmation confirms the ballots that arrive while the sheet is closed. An open sheet confirms its own.
+// useConfirmation confirms the ballots that arrive while the sheet is closed. An open sheet has a line for that.
 export function useConfirmation(here: Here, isVoting: boolean): void {
   useDelivered(({ about, request }) => {
     const { decision } = request as { decision?: string };
@@ -26,7 +26,7 @@ export function useConfirmation(here: Here, isVoting: boolean): void {
     const d = here.view.items?.flatMap((item) => item.decisions ?? []).find((other) => other.id === decision);
     if (isVoting || !d || !who || (kind !== "ballot" && kind !== "advice")) return;
 
-    const choice = choiceIn(request);
+    const { choice } = chosenIn(request);
     if (!choice && who !== here.mine) return; // the text without a choice says "your vote"
     confirmBallot(deskOf(here.workspace, d, here.view, [], "0"), who, choice, kind === "advice");
   });

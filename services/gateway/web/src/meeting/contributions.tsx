@@ -11,7 +11,7 @@ import { kept } from "../parts/kept";
 import { type Writing, draftKey, wordsLeft } from "./draft";
 import { type Here, showsSide } from "./here";
 import { type Said, amendedBy, isGone, numbered, replied, repliesTo, unanswered } from "./said";
-import { Unsent } from "./unsent";
+import { Unsent } from "../parts/unsent";
 
 export function Contributions({ here, item, write = false }: { here: Here; item: ItemViewJson; write?: boolean }) {
   const said = item.contributions ?? [], waiting = unanswered(said).length, writes = here.open && (here.takesPart && here.present || here.writes);

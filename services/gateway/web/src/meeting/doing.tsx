@@ -1,8 +1,6 @@
 // Doing something with a button: one thing at a time, and what is said when it did not work.
 import type { ComponentProps } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
 import { Refusal, type Command, type Commands, tell } from "../api";
-import { state } from "../live";
 import { Button, useSending } from "../parts/form";
 import { type People, named } from "../parts/people";
 import { type Message, say } from "../words";
@@ -14,15 +12,12 @@ export interface Doing {
   work: (what: () => Promise<unknown>) => Promise<boolean>;
   // tell sends a command.
   tell: <C extends Command>(name: C, request: Commands[C]) => Promise<boolean>;
+  dismiss: () => void;
 }
 
-export function useDoing(): Doing {
-  const { busy, refused, send } = useSending(), [over, setOver] = useState<Refusal | undefined>(undefined), was = useRef(state.value);
-  useEffect(() => { // that Tavolo does not answer is true until the line is back
-    if (was.current !== "live" && state.value === "live" && refused?.passes) setOver(refused);
-    was.current = state.value;
-  }, [state.value]);
-  return { busy, problem: refused === over ? undefined : refused?.says, work: send, tell: (name, request) => send(() => tell(name, request)) };
+export function useDoing(options?: Parameters<typeof useSending>[0]): Doing {
+  const { busy, refused, send, dismiss } = useSending(options);
+  return { busy, problem: refused?.says, work: send, tell: (name, request) => send(() => tell(name, request)), dismiss };
 }
 
 // Trouble says what went wrong, at once.
@@ -41,7 +36,7 @@ export async function naming<T>(all: People, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (why) {
-    throw why instanceof Refusal ? new Refusal(byName(why.says, all), why.code) : why;
+    throw why instanceof Refusal ? Object.assign(new Refusal(byName(why.says, all), why.code), { keep: why.keep }) : why;
   }
 }
 

@@ -1,19 +1,20 @@
 // The main button of the live session. It names the one thing that the person can do now, and never moves: take a
 // seat, raise or lower the hand, end a turn, vote, change the vote.
-import { signal } from "@preact/signals";
-import { awaited, aboutBallot, aboutAdvice, type Given } from "../deciding/ballots";
+import { useEffect } from "preact/hooks";
+import { awaited, isConsulted } from "../deciding/ballots";
 import { ballotsOf, onSlips } from "../deciding/box";
 import { choiceName } from "../deciding/choicename";
-import { useStanding } from "../deciding/delivered";
+import { standingHere } from "../deciding/delivered";
 import { type Desk, castBy, deskOf } from "../deciding/desk";
-import { useIsSending } from "../deciding/sending";
 import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { me } from "../me";
-import { isSecret, outbox } from "../offline/outbox";
+import { type Unsent, isBallot, outbox } from "../offline/outbox";
+import { hush, said } from "../parts/announce";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";
+import { useIsSending } from "../parts/sending";
 import { type Key, t } from "../words";
 import type { Doing } from "./doing";
 import { type Here, where } from "./here";
@@ -27,39 +28,21 @@ export interface Vote {
   e: ElectorJson;
   // The ballot has not been cast yet.
   owes: boolean;
-  unsent: boolean;
-  // The unsent ballot has only just left.
-  isSending: boolean;
-  // An unsent ballot is secret, and so lost if the page closes.
-  needsPage: boolean;
+  // A ballot of this vote that is in the outbox.
+  unsent: Unsent | undefined;
 }
 
-// Ballots cast from this page that the live document may not contain yet.
-const cast = signal<string[]>([]);
-const ballotOf = (d: DecisionViewJson, e: ElectorJson): string => `${d.id} ${e.participant} ${d.consentRound ?? 0}`;
-export const noteCast = ({ d, e }: Vote): void => {
-  cast.value = [...cast.value, ballotOf(d, e)];
-};
-
-// useVote finds the open vote. People who have voted can change their ballot; a ballot in the outbox counts as cast.
-export function useVote(here: Here, item: ItemViewJson | undefined): Vote | undefined {
-  const mine = here.mine ?? "",
-    unsent = outbox().unsent.value;
-  const ballot = unsent.find((u) => !u.refused && u.about.startsWith("ballot:"));
-  const isSending = useIsSending(ballot);
+// findVote finds the open vote. People who have voted can change their ballot; a ballot in the outbox counts as cast.
+export function findVote(here: Here, item: ItemViewJson | undefined): Vote | undefined {
+  const mine = here.mine ?? "";
   if (!here.takesPart || !mine) return undefined;
   for (const d of item?.decisions ?? []) {
     if (d.phase !== "DECISION_PHASE_OPEN" || d.stopped || d.reworded) continue;
     const electors = d.electors ?? [],
-      id = d.id ?? "",
-      waits = (e: ElectorJson) =>
-        cast.value.includes(ballotOf(d, e)) ||
-        unsent.some(
-          (u) => !u.refused && [aboutBallot, aboutAdvice].some((about) => u.about === about(id, e.participant ?? "")),
-        );
+      waits = (e: ElectorJson) => standingHere(d, e).is !== "none";
     const due = awaited(electors, ballotsOf(d)),
       can = onSlips(d) ? [] : castBy(mine, electors).filter((e) => e.present || e.proxy),
-      advises = electors.find((e) => e.participant === mine && e.standing === "STANDING_CONSULTED");
+      advises = electors.find((e) => e.participant === mine && isConsulted(e));
     const next = can.find((e) => due.includes(e) && !waits(e) && (e.participant === mine ? !e.proxy : true)),
       advised = (d.advice ?? []).some((a) => a.participant === mine);
     const e = next ?? can[0] ?? advises;
@@ -70,9 +53,7 @@ export function useVote(here: Here, item: ItemViewJson | undefined): Vote | unde
       desk,
       e,
       owes: next !== undefined || (e === advises && !advised && !waits(e)),
-      unsent: ballot !== undefined,
-      isSending,
-      needsPage: unsent.some(isSecret),
+      unsent: outbox().unsent.value.find((u) => isBallot(u) && !u.refused && u.about.includes(`:${d.id}:`)),
     };
   }
   return undefined;
@@ -143,13 +124,21 @@ function HandOne({ here, item, doing }: Props) {
 function VoteOne({ here, vote, open }: Props & { vote: Vote }) {
   const { d, desk, e, owes } = vote,
     who = e.participant ?? "";
-  const asked = useOwn(desk, castBy(here.mine ?? "", d.electors ?? [])),
-    advises = e.standing === "STANDING_CONSULTED",
-    about = advises ? aboutAdvice(desk.id, who) : aboutBallot(desk.id, who);
-  const given = advises
-      ? { choice: d.advice?.find((a) => a.participant === who)?.advice as Given }
-      : asked.ballots?.ballots?.find((b) => b.decision === desk.id && b.participant === who),
-    [stands] = useStanding(about, given, asked.answers);
+  const advises = isConsulted(e),
+    stands = standingHere(d, e, useOwn(desk)),
+    isSending = useIsSending(stands.unsent);
+
+  // A confirmation must not outlast its ballot, which another device can replace.
+  const confirmed = said.value?.message.with;
+  const isOutdated =
+    confirmed?.who === named(here.all, who) &&
+    confirmed.choice &&
+    stands.choice &&
+    confirmed.choice !== choiceName(desk, stands.choice, advises);
+  useEffect(() => {
+    if (isOutdated) hush();
+  }, [isOutdated]);
+
   // A shared device must not show the choice to the next person, and an entered ballot has a notice of its own.
   const choice =
     stands.is !== "sent" || me.value?.shared || stands.origin === "BALLOT_ORIGIN_ENTERED"
@@ -162,7 +151,7 @@ function VoteOne({ here, vote, open }: Props & { vote: Vote }) {
           ? t(advises ? "web/advice-give" : "web/vote-now")
           : t("web/room-vote-for", { who: named(here.all, who) })
         : stands.is === "unsent"
-          ? t(vote.isSending ? "web/vote-sending" : "web/vote-unsent")
+          ? t(isSending ? "web/vote-sending" : "web/vote-unsent")
           : choice
             ? t("web/room-voted", { choice })
             : t(advises ? "web/advice-change" : stands.is === "none" && e.proxy ? "web/vote-now" : "web/vote-change")}

@@ -2,21 +2,17 @@
 // the choices, and the button that confirms them.
 import { useEffect, useState } from "preact/hooks";
 import { Choosing, Secret, several } from "../choosing/later";
-import { castBy } from "../deciding/desk";
 import { Ballot, useOwn } from "../deciding/voting";
 import { asks } from "../parts/summary";
 import { boxed } from "../deciding/box";
-import type { Given } from "../deciding/ballots";
 import { besideName, postponed, useUnasked } from "../entering/unasked";
 import { own } from "../typed";
 import { t, withWords } from "../words";
-import { hush } from "../parts/announce";
 import { Button } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { forWhom } from "./aside";
-import { confirmBallot } from "./confirmation";
 import { type Here, current } from "./here";
-import { type Vote, noteCast } from "./one";
+import type { Vote } from "./one";
 
 const sides = () => import("../deciding/ownside"),
   terms = () => import("../deciding/terms"),
@@ -27,8 +23,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
   const { d, desk, e } = vote,
     unasked = useUnasked(here),
     who = e.participant ?? "",
-    asked = useOwn(desk, castBy(here.mine ?? "", d.electors ?? [])),
-    ballot = asked.ballots?.ballots?.find((b) => b.decision === desk.id && b.participant === who);
+    ballots = useOwn(desk);
   // The text about the constituency stands above the choices if it loads in time, and otherwise below them, so that
   // nothing moves under a finger about to vote.
   const [begun, begin] = useState<"above" | "below" | undefined>(undefined);
@@ -37,13 +32,6 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
     return () => clearTimeout(late);
   }, []);
   const [read, setRead] = useState(false);
-  const advice = d.advice?.find((a) => a.participant === who)?.advice as Given | undefined;
-  const done = (choice?: Given, arrived?: boolean) => {
-    if (choice) noteCast(vote);
-    if (choice && !arrived) hush(); // the notice may name an earlier choice
-    if (choice && arrived) confirmBallot(desk, who, choice, e.standing === "STANDING_CONSULTED");
-    close();
-  };
   if (vote.owes && who === here.mine && unasked.includes(besideName) && !postponed.value.includes(who)) {
     return (
       <div class="sheet">
@@ -98,7 +86,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
       )}
       {rule}
       {begun !== "below" && side}
-      {begun && <Ballot desk={desk} e={e} own={ballot} advice={advice} answers={asked.answers} done={done} />}
+      {begun && <Ballot desk={desk} e={e} ballots={ballots} done={close} />}
       {begun === "below" && side}
     </div>
   );

@@ -1,4 +1,5 @@
 // The live session for participants: the current item, the speaker, the main button, and the text under discussion.
+import { Fragment } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { listed } from "../deciding/desk";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
@@ -7,12 +8,13 @@ import { Loaded } from "../parts/loaded";
 import { announce } from "../parts/announce";
 import { Button } from "../parts/form";
 import { titleOf } from "../parts/summary";
+import { UnsentElsewhere } from "../parts/unsent";
 import { label, t, withWords } from "../words";
 import { useConfirmation } from "./confirmation";
 import { type Doing, useDoing } from "./doing";
 import { type Here, current } from "./here";
 import { Line } from "./line";
-import { One, useVote } from "./one";
+import { One, findVote } from "./one";
 import { OnTable } from "./ontable";
 import { Sheet } from "./sheet";
 import { Settle } from "../parts/settle";
@@ -20,12 +22,17 @@ import { Settle } from "../parts/settle";
 export function Stage({ here }: { here: Here }) {
   const item = current(here.view),
     doing = useDoing(),
-    vote = useVote(here, item),
+    vote = findVote(here, item),
     [open, show] = useState("");
   useTouched(here, vote?.owes === true);
   const isVoting = vote !== undefined && open === vote.d.id;
   useConfirmation(here, isVoting);
   const stage = useBackInView(isVoting);
+  const openBallot = (decision = "") => {
+    doing.dismiss(); // the line must be free for the ballot's confirmation
+    show(decision);
+  };
+  const unsent = <UnsentElsewhere all={here.all} decision={vote?.d.id} />;
   const noteworthy = here.present && item?.decisions?.find((d) => needsNotice(here, d, vote?.d === d));
   return (
     <div class="beside-agenda">
@@ -33,19 +40,23 @@ export function Stage({ here }: { here: Here }) {
         <Item item={item} isWhole={isVoting} />
         <Settle by={vote ? `${vote.d.id} ${vote.d.consentRound} ${open}` : ""}>
           {isVoting ? (
-            <Sheet key={vote.d.consentRound} here={here} vote={vote} close={() => show("")} />
+            <Fragment key="ballot">
+              <Sheet key={vote.d.consentRound} here={here} vote={vote} close={() => show("")} />
+              {unsent}
+            </Fragment>
           ) : (
             <>
               <Line here={here} doing={doing} vote={vote} />
               {here.takesPart && (
                 <div class="dock">
-                  <One here={here} item={item} doing={doing} vote={vote} open={() => show(vote?.d.id ?? "")} />
+                  <One here={here} item={item} doing={doing} vote={vote} open={() => openBallot(vote?.d.id)} />
                   <Quiet here={here} doing={doing} />
                 </div>
               )}
+              {unsent}
               {noteworthy && (
                 <Loaded file={yourBallot}>
-                  {(m) => <m.YourBallot here={here} d={noteworthy} openBallot={() => show(noteworthy.id ?? "")} />}
+                  {(m) => <m.YourBallot here={here} d={noteworthy} openBallot={() => openBallot(noteworthy.id)} />}
                 </Loaded>
               )}
               <OnTable here={here} item={item} />

@@ -1,20 +1,19 @@
 // What a person must know about their part in an open vote without opening anything: that another person entered
 // their ballot, that they voted from two devices, or why they have no vote.
 import { said } from "../choosing/marks";
-import { aboutBallot, type Given } from "../deciding/ballots";
+import type { Given } from "../deciding/ballots";
 import { onSlips } from "../deciding/box";
 import { choiceName } from "../deciding/choicename";
-import { type Desk, castBy, deskOf, followsRoom, of, roundOf } from "../deciding/desk";
+import { cast, ownBallot, standingHere } from "../deciding/delivered";
+import { type Desk, deskOf, followsRoom } from "../deciding/desk";
 import { useOwn, whoLeads } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
-import { outbox, send } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";
 import { Readers } from "../parts/readers";
 import { Spoken, useSpoken } from "../parts/voice";
 import { type Key, t } from "../words";
-import { Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
 
 interface Props {
@@ -26,14 +25,14 @@ interface Props {
 export function YourBallot({ here, d, openBallot }: Props) {
   const desk = deskOf(here.workspace, d, here.view, [], here.view.sequence ?? "0");
   const mine = here.mine ?? "";
-  const own = useOwn(desk, castBy(mine, d.electors ?? [])).ballots?.ballots?.find(
-    (ballot) => ballot.decision === d.id && ballot.participant === mine,
-  );
+  const ballots = useOwn(desk);
+  const own = ownBallot(ballots, d, { participant: mine });
+  const stands = standingHere(d, { participant: mine }, ballots);
 
   const withoutVote = reasonWithoutVote(d, mine);
   if (withoutVote) return <p class="notice">{t(withoutVote, { who: whoLeads(desk) })}</p>;
   if (onSlips(d)) return <Slips d={d} />;
-  if (!own || outbox().unsent.value.some((unsent) => unsent.about === aboutBallot(desk.id, mine))) return null;
+  if (!own || stands.unsent) return null;
   if (own.otherSelection || (own.otherChoice ?? "CHOICE_UNSPECIFIED") !== "CHOICE_UNSPECIFIED") {
     return (
       <div class="notice">
@@ -47,7 +46,7 @@ export function YourBallot({ here, d, openBallot }: Props) {
     );
   }
 
-  return own.origin === "BALLOT_ORIGIN_ENTERED" ? <Entered desk={desk} own={own} /> : null;
+  return stands.origin === "BALLOT_ORIGIN_ENTERED" ? <Entered desk={desk} own={own} /> : null;
 }
 
 function Slips({ d }: { d: DecisionViewJson }) {
@@ -69,11 +68,8 @@ function reasonWithoutVote(d: DecisionViewJson, mine: string): Key | undefined {
 }
 
 function Entered({ desk, own }: { desk: Desk; own: OwnBallotJson }) {
-  const doing = useDoing();
-  const participant = own.participant ?? "";
   const chosen = own.selection ? { selection: own.selection } : { choice: own.choice as Given };
-  const request = { ...of(desk), ...roundOf(desk), ballots: [{ participant, ...chosen }] };
-  const confirm = () => send("DecisionService/CastBallots", request, aboutBallot(desk.id, participant));
+  const confirm = () => cast(desk, { participant: own.participant ?? "" }, chosen);
 
   const choice = own.selection ? said(desk.d, own.selection) : choiceName(desk, own.choice as Given);
   const note = t("web/entered-for-you", {
@@ -85,10 +81,7 @@ function Entered({ desk, own }: { desk: Desk; own: OwnBallotJson }) {
       <p>
         {note} {!me.value?.shared && <strong>{choice}</strong>}
       </p>
-      <Button busy={doing.busy} onClick={() => void doing.work(confirm)}>
-        {t("web/entered-right")}
-      </Button>
-      <Trouble of={doing} all={desk.all} />
+      <Button onClick={confirm}>{t("web/entered-right")}</Button>
     </div>
   );
 }

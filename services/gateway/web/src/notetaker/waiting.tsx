@@ -43,7 +43,7 @@ function linksTo(list: Unsent[]): Map<string, string> {
 }
 
 export function Waiting() {
-  const list = unsent();
+  const list = unsent().filter((u) => isWaiting(u) || meetingOf(u)); // other refusals have their notice (parts/unsent.tsx)
   const waiting = list.filter(isWaiting);
   const refused = thingsIn(list.filter((u) => !isWaiting(u)));
 

@@ -7,17 +7,26 @@ import { state } from "../live";
 import { me, recognise } from "../me";
 import { mustStay } from "../renew";
 import { uuid } from "../uuid";
-import { type Deliver, type Lock, Outbox } from "./outbox/box";
+import { type Deliver, type Delivery, type Lock, Outbox } from "./outbox/box";
 import { followErasures } from "./outbox/erasure";
 import { Shelf } from "./outbox/shelf";
-import { type Unsent, datingHeaders, isWaiting } from "./outbox/unsent";
+import {
+  type Unsent,
+  datingHeaders,
+  isBallot,
+  isFromThisPage,
+  isLost,
+  isWaiting,
+  thisMoment,
+  toLost,
+} from "./outbox/unsent";
 import { keysIn, outboxPrefix } from "./store/keys";
 import { openStore, store } from "./store/page";
 import { isSecret } from "./store/secrets";
 import { unlessSlow } from "./store/store";
 import { transfer } from "./store/transfer";
 
-export { type Outbox, type Unsent, isSecret, isWaiting };
+export { type Delivery, type Outbox, type Unsent, isBallot, isLost, isSecret, isWaiting };
 
 const retryEvery = 2_000; // milliseconds, on average
 const boxes = new Map<string, Outbox>();
@@ -50,51 +59,56 @@ export const outbox = (): Outbox => outboxOf(me.value?.account ?? "");
 export const send = <C extends Command>(name: C, request: Commands[C], about = "", text = ""): Promise<boolean> =>
   outbox().send(name, request as object, about, text);
 
-// The ids of the secret ballots that were cast in this page. Those of earlier versions are on the disk, and outlast it.
-const castHere = new Set<string>();
 let otherTabs: BroadcastChannel | undefined;
 
-// castSecret replaces a ballot that still waits, also in another tab, which would otherwise send it after this one.
-export function castSecret(request: Commands["DecisionService/CastSecretBallot"], about: string): void {
-  const id = uuid();
-  castHere.add(id);
-  otherTabs?.postMessage([me.value?.account, about]);
-  outbox().dropAbout(about);
-  outbox().add({ id, name: "DecisionService/CastSecretBallot", request, about, text: "", state: "sending" });
+// castBallot replaces a ballot that still waits or was refused. That includes a secret one in another tab, which would
+// otherwise be sent after this one.
+export function castBallot(ballot: Omit<Unsent, "id" | "state">): void {
+  if (isSecret(ballot)) otherTabs?.postMessage([me.value?.account, ballot.about]);
+  outbox().dropAbout(ballot.about);
+  outbox().add({ ...ballot, id: uuid(), chosen: thisMoment(), state: "sending" });
 }
 
-function dropSecrets(box: Outbox, matches: (unsent: Unsent) => boolean): void {
-  for (const unsent of box.unsent.peek()) if (isSecret(unsent) && matches(unsent)) box.drop(unsent.id);
+// sendAfterBallot is for an objection. Like its ballot, it stays in the outbox if it is refused.
+export const sendAfterBallot = <C extends Command>(name: C, request: Commands[C], about: string, text: string): void =>
+  outbox().add({ id: uuid(), name, request: request as object, about, text, state: "sending" });
+
+// Secret ballots of earlier versions are on the disk, and outlast the page.
+const needsThisPage = (unsent: Unsent): boolean => isSecret(unsent) && isFromThisPage(unsent);
+
+function loseSecrets(box: Outbox): void {
+  if (box.unsent.peek().some(needsThisPage)) box.rewrite((u) => (needsThisPage(u) ? toLost(u) : u));
 }
 
 // A secret ballot waits only while its page is open, and its voter is signed in there.
 function watchSecrets(): void {
-  const isFromHere = ({ id }: Unsent) => castHere.has(id);
   const current = computed(outbox);
   effect(() => {
     const box = current.value;
-    return () => dropSecrets(box, isFromHere);
+    return () => loseSecrets(box);
   });
-  addEventListener("pagehide", () => dropSecrets(outbox(), isFromHere));
+  addEventListener("pagehide", () => loseSecrets(outbox()));
 
   const warn = (event: Event) => event.preventDefault();
   effect(() => {
-    mustStay.value = outbox().unsent.value.some((unsent) => isSecret(unsent) && isFromHere(unsent));
+    mustStay.value = outbox().unsent.value.some(needsThisPage);
     if (mustStay.peek()) addEventListener("beforeunload", warn);
     else removeEventListener("beforeunload", warn);
   });
 
   try {
     otherTabs = new BroadcastChannel("tavolo-ballots");
-    otherTabs.onmessage = ({ data: [account, about] }) => dropSecrets(outboxOf(account), (u) => u.about === about);
+    otherTabs.onmessage = ({ data: [account, about] }) => {
+      const box = outboxOf(account);
+      for (const u of box.unsent.peek()) if (isSecret(u) && u.about === about) box.drop(u.id);
+    };
   } catch {
     // A browser that forbids storage lets no tabs talk.
   }
 }
 
 // unsent returns the waiting and refused commands. A first try needs no word on the screen.
-export const unsent = (about = ""): Unsent[] =>
-  outbox().unsent.value.filter((u) => u.state !== "sending" && (about === "" || u.about === about));
+export const unsent = (): Unsent[] => outbox().unsent.value.filter((u) => u.state !== "sending");
 
 // whyWaiting gives the reason only where the sender can do something about it.
 export const whyWaiting = (u: Pick<Unsent, "why"> | undefined): "web/unsent-no-room" | undefined =>

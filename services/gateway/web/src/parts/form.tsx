@@ -11,6 +11,7 @@ import { Refusal } from "../api";
 import { over } from "../typed";
 import { type Key, type Message, say, t } from "../words";
 import { fieldKey, keep, kept, useKept } from "./kept";
+import { isOutage, whenReachable } from "./reachable";
 import { useSettling } from "./settle";
 import { type Passkeys, supplied } from "./supplied";
 import { sentence, speakAloud } from "./voice";
@@ -30,11 +31,21 @@ export interface Sending {
   send: (put: () => Promise<unknown>) => Promise<boolean>;
   // again sends what was refused once more.
   again?: () => Promise<unknown>;
+  dismiss: () => void;
 }
 
-export function useSending(): Sending {
-  const [state, set] = useState<Omit<Sending, "send">>({ busy: false });
-  const under = useRef(false);
+// useSending forgets a failure of the connection when that is back. With holdsInput it stays, because it then also says that the input is unsent.
+export function useSending({ holdsInput = false } = {}): Sending {
+  const [state, set] = useState<Omit<Sending, "send" | "dismiss">>({ busy: false });
+  const under = useRef(false), isGone = useRef(false), refusal = useRef(state.refused);
+  const dismiss = () => set(({ busy }) => ({ busy }));
+  refusal.current = state.refused;
+  useEffect(() => isOutage(state.refused) && !holdsInput ? whenReachable(dismiss) : undefined, [state.refused]);
+  useEffect(() => () => {
+    isGone.current = true;
+    refusal.current?.keep?.();
+  }, []);
+
   const send = async (put: () => Promise<unknown>) => {
     if (under.current) return false;
     under.current = true;
@@ -44,13 +55,14 @@ export function useSending(): Sending {
       set({ busy: false });
       return true;
     } catch (cause) {
+      if (isGone.current && cause instanceof Refusal) cause.keep?.();
       set({ busy: false, refused: cause instanceof Refusal ? cause : new Refusal({ key: "web/error-other", with: { code: String(cause) } }), again: () => send(put) });
       return false;
     } finally {
       under.current = false;
     }
   };
-  return { ...state, send };
+  return { ...state, send, dismiss };
 }
 
 interface FormProps {
@@ -74,7 +86,7 @@ interface FormProps {
 
 export function Form({ check = () => ({}), send, action, cancel, instead, goesOn = false, label, beside, children }: FormProps) {
   const [problems, setProblems] = useState<Problems>({});
-  const sending = useSending(), summary = useRef<HTMLDivElement>(null);
+  const sending = useSending({ holdsInput: true }), summary = useRef<HTMLDivElement>(null);
   const wrong = Object.entries(problems), draftKeys = useRef(new Set<string>()).current;
   const sendAndDiscard = async () => {
     const sent = [...draftKeys].map((key) => [key, kept(key)] as const);

@@ -3,7 +3,7 @@ import { useRef, useState } from "preact/hooks";
 import { ask, tell } from "../api";
 import type { ItemPurposeJson } from "../gen/tavolo/event/v1/item_pb";
 import { FieldNames, textOf } from "../marks/fields";
-import { Unsent } from "../meeting/unsent";
+import { Unsent } from "../parts/unsent";
 import { outbox, send } from "../offline/outbox";
 import { announce } from "../parts/announce";
 import { Field, Form, type Problems, since } from "../parts/form";

@@ -3,16 +3,22 @@ import { signal } from "@preact/signals";
 import { type Command, Refusal } from "../../api";
 import type { ReceiptJson } from "../../gen/tavolo/command/v1/command_pb";
 import { uuid } from "../../uuid";
+import type { Message } from "../../words";
 import { isSecret } from "../store/secrets";
 import { unlessSlow } from "../store/store";
 import type { Shelf } from "./shelf";
-import { type Unsent, queueOf, toRefused, toRetried, toWaiting } from "./unsent";
+import { type Unsent, isBallot, queueOf, thisMoment, toRefused, toRetried, toWaiting } from "./unsent";
 
 // Deliver resolves when the command is in the log, and otherwise throws a Refusal.
 export type Deliver = (unsent: Unsent) => Promise<ReceiptJson>;
 
 // Lock runs work while no other tab runs any for this outbox.
 export type Lock = (work: () => Promise<void>) => Promise<void>;
+
+export interface Delivery {
+  unsent: Unsent;
+  receipt: ReceiptJson;
+}
 
 interface Caller {
   resolve: (isInLog: boolean) => void;
@@ -22,13 +28,23 @@ interface Caller {
 // These failures would meet every other command too.
 const stopsEverything = ({ code }: Refusal): boolean => !code || /^(account|gateway)\/(?!internal)/.test(code);
 
+// An objection that waits behind a refused ballot is refused with it, because it belongs to that choice.
+function withRefusal(list: Unsent[], id: string, says: Message): Unsent[] {
+  const at = list.findIndex((unsent) => unsent.id === id);
+  const refused = list[at];
+  const follows = (u: Unsent, n: number) => refused && isBallot(refused) && n > at && queueOf(u) === queueOf(refused);
+  return list.map((u, n) => (n === at || follows(u, n) ? toRefused(u, says) : u));
+}
+
 export class Outbox {
   // The commands, in order.
   readonly unsent = signal<Unsent[]>([]);
   // The browser's storage did not take the last words, so what waits may be lost with this tab.
   readonly isFull = signal(false);
   // The last command that this tab delivered. It changes before the command leaves `unsent`.
-  readonly delivered = signal<{ unsent: Unsent; receipt: ReceiptJson } | undefined>(undefined);
+  readonly delivered = signal<Delivery | undefined>(undefined);
+  // The last open ballot that this tab delivered, by its `about`. A screen shows it until it has read the record again.
+  readonly arrivedBallots = signal<Record<string, Delivery>>({});
 
   #callers = new Map<string, Caller>();
   #flushing: Promise<void> | undefined;
@@ -62,8 +78,13 @@ export class Outbox {
     });
   }
 
+  // send is submit for a form. If that form is gone before its refusal was dealt with, it calls the Refusal's keep.
   send(name: Command, request: object, about = "", text = ""): Promise<boolean> {
-    return this.submit({ id: uuid(), name, request, about, text, state: "sending" });
+    const unsent: Unsent = { id: uuid(), name, request, about, text, state: "sending" };
+    return this.submit(unsent).catch((cause) => {
+      if (cause instanceof Refusal) cause.keep = () => this.add(toRefused(unsent, cause.says));
+      throw cause;
+    });
   }
 
   // again retries a refused command.
@@ -142,7 +163,9 @@ export class Outbox {
   // #attempt returns the failure if the command has to wait.
   async #attempt(unsent: Unsent): Promise<Refusal | undefined> {
     try {
-      this.delivered.value = { unsent, receipt: await this.deliver(unsent) };
+      const delivery = { unsent, receipt: await this.deliver(unsent) };
+      if (isBallot(unsent)) this.#noteBallot(delivery);
+      this.delivered.value = delivery;
       this.drop(unsent.id);
       this.#takeCaller(unsent.id)?.resolve(true);
     } catch (cause) {
@@ -150,6 +173,14 @@ export class Outbox {
       this.#refuse(unsent.id, cause);
     }
     return undefined;
+  }
+
+  // Tavolo dates a slow ballot too late. So a change of mind that was made meanwhile counts from now, or the first choice
+  // would seem the later one.
+  #noteBallot(delivery: Delivery): void {
+    const { id, about } = delivery.unsent;
+    if (!isSecret(delivery.unsent)) this.arrivedBallots.value = { ...this.arrivedBallots.peek(), [about]: delivery };
+    this.rewrite((u) => (u.about === about && u.id !== id && u.chosen ? { ...u, chosen: thisMoment() } : u));
   }
 
   // #answerCallers also covers the commands that another tab has sent, or was refused.
@@ -166,7 +197,7 @@ export class Outbox {
     const { says } =
       cause instanceof Refusal ? cause : new Refusal({ key: "web/error-other", with: { code: `${cause}` } });
     if (caller) this.drop(id);
-    else this.#changeOne(id, (unsent) => toRefused(unsent, says));
+    else this.#change((list) => withRefusal(list, id, says));
     caller?.reject(cause);
   }
 

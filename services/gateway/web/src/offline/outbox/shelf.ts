@@ -1,8 +1,9 @@
 // Where an outbox keeps its commands. Each has a key of its own, so that two tabs never overwrite each other's.
 import type { Change } from "../store/database";
 import { outboxPrefix } from "../store/keys";
+import { isSecret } from "../store/secrets";
 import type { Store } from "../store/store";
-import type { Unsent } from "./unsent";
+import { type Unsent, toLost } from "./unsent";
 
 type Shelved = [position: number, unsent: Unsent];
 
@@ -10,6 +11,10 @@ type Shelved = [position: number, unsent: Unsent];
 // try fails or is slow. An entry of the notebook cannot wait, because it replaces its draft at once.
 const withholdFor = 2_000; // milliseconds
 const mayWithhold = ({ state, about }: Unsent): boolean => state === "sending" && !about.startsWith("entry:");
+
+// The store keeps a secret ballot in memory. Under its key and this suffix, the disk gets what a later page must know:
+// that a ballot was unsent. A phone can end a page without telling it.
+const trace = ".lost";
 
 export class Shelf {
   readonly prefix: string;
@@ -24,6 +29,7 @@ export class Shelf {
   read(): Unsent[] {
     const shelved = this.store
       .keys(this.prefix)
+      .filter((key) => !key.endsWith(trace) || !this.store.get(key.slice(0, -trace.length)))
       .sort()
       .map((key) => this.store.get<Shelved>(key));
     return shelved
@@ -42,10 +48,14 @@ export class Shelf {
       const key = prefix + unsent.id;
       const position = store.get<Shelved>(key)?.[0];
       last = position && position > last ? position : Math.max(last + 1, Date.now());
-      changes.set(key, JSON.stringify([last, unsent]));
 
-      if (mayWithhold(unsent)) firstTries.add(key);
-      if (firstTries.has(key) && !position) this.#withhold(key);
+      const copies = new Map([[key, unsent]]);
+      if (isSecret(unsent) && unsent.chosen) copies.set(key + trace, toLost(unsent));
+      for (const [copyKey, copy] of copies) {
+        changes.set(copyKey, JSON.stringify([last, copy]));
+        if (mayWithhold(unsent)) firstTries.add(copyKey);
+        if (mayWithhold(unsent) && !position) this.#withhold(copyKey);
+      }
     }
 
     for (const key of changes.keys()) if (!firstTries.has(key)) store.withheld.delete(key);

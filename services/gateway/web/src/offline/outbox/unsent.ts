@@ -16,7 +16,7 @@ export interface Unsent {
   request: object;
   // Lets a screen find its commands, such as "ballot:<decision>:<participant>" or "entry:<session>".
   about: string;
-  // The typed words, to show while the command is here.
+  // The typed words, or a ballot's question, to show while the command is here.
   text: string;
   state: "sending" | "waiting" | "refused";
   // Only while waiting: the code of Tavolo's own failure. Absent if Tavolo did not answer.
@@ -28,7 +28,25 @@ export interface Unsent {
   written?: { session: string; at: number; isWrittenUp?: boolean };
   // Only for a correction that was written between two meetings: when. The next one dates it (copy/meetings.ts).
   correctedAt?: number;
+  // Only for a ballot: whose it is, if not her own, and whether a secret one replaces a ballot that is in the box.
+  ballot?: { workspace: string; proxyFor?: string | undefined; replaces?: boolean };
+  // Only for a ballot: when the voter chose.
+  chosen?: Moment | undefined;
 }
+
+// A device's clock can be set back, and a page's own stops while the device sleeps. So a Moment has both.
+interface Moment {
+  at: number;
+  page: number;
+  inPage: number;
+}
+
+export const thisMoment = (): Moment => ({ at: Date.now(), page: performance.timeOrigin, inPage: performance.now() });
+
+export const isFromThisPage = ({ chosen }: Unsent): boolean => chosen?.page === performance.timeOrigin;
+
+// isBallot also holds for advice.
+export const isBallot = ({ about }: Unsent): boolean => /^(ballot|advice):/.test(about);
 
 export const isWaiting = ({ state }: Unsent): boolean => state === "waiting";
 
@@ -40,9 +58,15 @@ export const toWaiting = (unsent: Unsent, why?: string): Unsent =>
 export const toRefused = (unsent: Unsent, refused: Message): Unsent => ({
   ...unsent,
   request: isSecret(unsent) ? {} : unsent.request,
+  chosen: undefined,
   state: "refused",
   refused,
 });
+
+// toLost returns what stays of a secret ballot whose page is gone. It may have arrived all the same.
+export const toLost = (unsent: Unsent): Unsent => toRefused(unsent, { key: "web/error-ballot-lost" });
+
+export const isLost = ({ refused }: Unsent): boolean => refused?.key === "web/error-ballot-lost";
 
 export const toRetried = (unsent: Unsent): Unsent => ({ ...unsent, state: "waiting", refused: undefined });
 
@@ -54,9 +78,18 @@ export function queueOf({ about }: Unsent): string {
 }
 
 const freshFor = 30_000; // milliseconds
+const ballotFreshFor = 1_000; // milliseconds
 
-// datingHeaders lets the server date an entry back. A sending entry can be old too, if its page was closed at once.
-export function datingHeaders({ written, state }: Unsent): Record<string, string> {
+// datingHeaders lets the server date an entry back, and tell which of two ballots is the later one. A sending command can
+// be old too, if its page was closed at once.
+export function datingHeaders(unsent: Unsent): Record<string, string> {
+  const { written, chosen, state } = unsent;
+  if (chosen) {
+    const inPage = isFromThisPage(unsent) ? performance.now() - chosen.inPage : 0;
+    const waited = Math.ceil(Math.max(inPage, Date.now() - chosen.at));
+    return state === "sending" && waited < ballotFreshFor ? {} : { "Tavolo-Written-Ago": `${waited}` };
+  }
+
   const age = Math.max(0, Date.now() - (written?.at ?? 0));
   if (!written || (state === "sending" && age < freshFor && !written.isWrittenUp)) return {};
   return { "Tavolo-Written-In": written.session, "Tavolo-Written-Ago": `${age}` };
