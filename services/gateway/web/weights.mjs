@@ -20,7 +20,7 @@ const budgets = {
   past: 93.3,
   projector: 66.8,
   session: 69.3,
-  "session with preparing": 87.6,
+  "session with preparing": 87.7,
   "session with charter": 89.6,
 };
 

@@ -1,10 +1,12 @@
 // What happens in between: texts wait as drafts for their writer only, and a proxy lapses when its holder leaves.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { fromMenu } from "./console.mjs";
 import { gather } from "./group.mjs";
 import { accessible } from "./screens.mjs";
+import { holdRequests } from "./slowline.mjs";
 import { everythingStored, storedWith } from "./stored.mjs";
-import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const next = `${initiative}:2026-09-03`;
 const nextPath = `/w/${workspace}/s/${next}`;
@@ -179,6 +181,70 @@ test("A text of silent writing is still there in the round that follows", async 
   if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/written.png` });
   await page.getByRole("button", { name: "Butta via il testo" }).click();
   await field.waitFor({ state: "detached" });
+});
+
+test("Words that are typed while a silent text is published stay", async () => {
+  const page = await group.at("dario");
+  await call("SessionService/BeginWriting", { session: group.session });
+  await page.getByRole("button", { name: "Scrivi", exact: true }).click();
+  const field = page.getByLabel("Scrivi quello che pensi");
+  await field.fill("Manca l'ombra.");
+
+  const line = await holdRequests(page, /RecordContributions/);
+  await Promise.all([
+    page.waitForRequest(/RecordContributions/),
+    page.getByRole("button", { name: "Metti il testo nel verbale" }).click(),
+  ]);
+  await field.fill("Manca l'ombra. E l'acqua.");
+  line.release();
+  await becomes(() => field.inputValue(), "E l'acqua.");
+  await call("SessionService/EndWriting", { session: group.session });
+});
+
+test("Newcomers who are typed on a slow line stay apart", async () => {
+  const page = await group.at("giulia");
+  await fromMenu(page, "Incarichi dei presenti");
+  const line = await holdRequests(page, /EnrolParticipants/);
+  await page.locator("#newcomer").focus();
+  for (const name of ["Nina", "Oreste"]) {
+    await page.keyboard.type(name);
+    await page.keyboard.press("Enter");
+    await becomes(() => page.locator("#newcomer").inputValue(), "");
+  }
+
+  line.release();
+  const seated = async () => (await call("SessionService/GetSession", { session: group.session })).seats;
+  await until(
+    "both to be seated",
+    async () => (await seated()).filter(({ name }) => /^(Nina|Oreste)$/.test(name)).length === 2,
+  );
+  await page.close();
+});
+
+test("A dispute that did not arrive is still there after a reload", async () => {
+  const decision = `${group.session}:ombra`;
+  const charter = { rule: { method: "METHOD_MAJORITY" } };
+  await call("DecisionService/PoseDecision", { decision, item: group.item, question: { clear: "Un ombrellone?" } });
+  await call("DecisionService/WriteCharter", { decision, charter, withGroupTerms: true });
+  await call("DecisionService/OpenVoting", { decision });
+  await call("DecisionService/CastBallots", {
+    decision,
+    ballots: [{ participant: group.of.bruno, choice: "CHOICE_FOR" }],
+  });
+  await call("DecisionService/CloseVoting", { decision });
+
+  const page = await group.at("bruno", "it", `/w/${workspace}/d/${decision}/live`);
+  const openForm = () => page.getByRole("button", { name: "Contesta il verbale di questa decisione" }).click();
+  const field = page.getByLabel("Che cosa non è vero nel verbale?");
+  await page.route(/ContestMinutes/, (route) => route.abort());
+  await openForm();
+  await field.fill("Manca quello che ho detto.");
+  await page.getByRole("button", { name: "Contesta", exact: true }).click();
+  await page.getByText("Tavolo non risponde.").waitFor();
+
+  await page.reload();
+  await openForm();
+  await becomes(() => field.inputValue(), "Manca quello che ho detto.");
 });
 
 test("Carla reads that no one votes for her once Ada has left the group", async () => {

@@ -4,7 +4,8 @@ import { after, before, test } from "node:test";
 import { day, dayIn, timeIn } from "./clock.mjs";
 import { gather } from "./group.mjs";
 import { inspect, photograph, turn } from "./screens.mjs";
-import { initiative, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { holdRequests } from "./slowline.mjs";
+import { becomes, initiative, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, lead, ada;
 const home = `/w/${workspace}/i/${initiative}`;
@@ -78,6 +79,26 @@ test("A call's address is a link for members", async () => {
   await group.begin();
   await ada.locator(".room").locator(link).waitFor();
   await look(ada, "place-room");
+});
+
+test("Items that are typed on a slow line stay apart, and keep their order", async () => {
+  const session = `${initiative}:lenta`;
+  const titles = ["Turni della cucina", "Varie"];
+  await call("SessionService/PrepareSession", { session, startsAt: timeIn(9 * day) });
+  await turn(lead, `/w/${workspace}/s/${session}`);
+  const line = await holdRequests(lead, /ProposeItem/);
+
+  await lead.getByLabel("Scrivi un altro punto").focus();
+  for (const title of titles) {
+    await lead.keyboard.type(title);
+    await lead.keyboard.press("Enter");
+    await lead.getByText(new RegExp(`Invio in corso… .?${title}`)).waitFor();
+  }
+  await photograph(lead, "slow-items");
+
+  line.release();
+  const agenda = async () => (await call("SessionService/GetSession", { session })).items.map((i) => i.title).join("|");
+  await becomes(agenda, titles.join("|"));
 });
 
 test("Opening the meeting does not bring a withdrawn proposal back", async () => {

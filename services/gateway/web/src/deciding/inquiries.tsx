@@ -1,8 +1,9 @@
 // What evaluators asked about the record of a decision, with the answers.
 import { useState } from "preact/hooks";
 import type { InquiryViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { Act, Trouble, useDoing } from "../meeting/doing";
+import { Act, naming } from "../meeting/doing";
 import { may, readOnly } from "../me";
+import { send } from "../offline/outbox";
 import { Field, Form } from "../parts/form";
 import { Section } from "../parts/screen";
 import { day, type Key, t } from "../words";
@@ -64,14 +65,17 @@ interface WriteProps {
 
 function Write({ desk, id, number, opens, what, hint }: WriteProps) {
   const [open, setOpen] = useState(false),
-    [text, set] = useState(""),
-    doing = useDoing();
-  const send = async () => {
-    const request = { ...of(desk), text: { clear: text.trim() } };
-    const sent = number
-      ? await doing.tell("DecisionService/AnswerInquiry", { ...request, number })
-      : await doing.tell("DecisionService/MakeInquiry", request);
-    if (!sent) return;
+    [text, set] = useState("");
+  const submit = async () => {
+    const words = text.trim();
+    const request = { ...of(desk), text: { clear: words } };
+    const about = `inquiry:${desk.id}`;
+    await naming(
+      desk.all,
+      number
+        ? send("DecisionService/AnswerInquiry", { ...request, number }, about, words)
+        : send("DecisionService/MakeInquiry", request, about, words),
+    );
     set("");
     setOpen(false);
   };
@@ -86,7 +90,7 @@ function Write({ desk, id, number, opens, what, hint }: WriteProps) {
         {open && (
           <Form
             check={() => (text.trim() ? {} : { [id]: { key: "web/inquiry-lacks" } })}
-            send={send}
+            send={submit}
             action={t("web/inquiry-send")}
             cancel={() => setOpen(false)}
             label={t(opens)}
@@ -100,7 +104,6 @@ function Write({ desk, id, number, opens, what, hint }: WriteProps) {
               value={text}
               set={set}
             />
-            <Trouble of={doing} all={desk.all} />
           </Form>
         )}
       </div>

@@ -249,7 +249,7 @@ function Amend({ desk, objector, done: close }: { desk: Desk; objector: string; 
   };
   return (
     <form noValidate class="contribute" onSubmit={(e) => { e.preventDefault(); void save(); }}>
-      <Field id={id} lines={4} max={8000} label={objector ? t("web/amend-for", { who: named(desk.all, objector) }) : t("web/amend-text")} wrong={lacks} value={text} set={set} />
+      <Field id={id} lines={4} max={8000} label={objector ? t("web/amend-for", { who: named(desk.all, objector) }) : t("web/amend-text")} wrong={lacks} locked={doing.busy} value={text} set={set} />
       <FieldNames field={id} text={text} isPublished />
       <Trouble of={doing} all={desk.all} />
       <div class="acts"><Act look="main" submit busy={doing.busy}>{t("web/amend-save")}</Act><Act look="small" onClick={done}>{t("web/form-cancel")}</Act></div>
@@ -267,7 +267,7 @@ function Dismiss({ desk, objector, done: close }: { desk: Desk; objector: string
   return (
     <form noValidate class="contribute" onSubmit={(e) => { e.preventDefault(); void save(); }}>
       <p class="notice">{t("web/dismiss-what", { who: named(desk.all, objector) })}</p>
-      <Field id={id} lines={3} max={4000} label={t("web/dismiss-reason")} wrong={lacks} value={reason} set={set} />
+      <Field id={id} lines={3} max={4000} label={t("web/dismiss-reason")} wrong={lacks} locked={doing.busy} value={reason} set={set} />
       <Trouble of={doing} all={desk.all} />
       <div class="acts"><Act look="main" submit busy={doing.busy}>{t("web/dismiss-save")}</Act><Act look="small" onClick={done}>{t("web/form-cancel")}</Act></div>
     </form>

@@ -1,28 +1,31 @@
 // Adds a person without a device to the group and the session in one step. As for everyone who enters, consents that
 // they were not asked for count as refused.
-import { useRef, useState } from "preact/hooks";
-import { tell } from "../api";
+import { useState } from "preact/hooks";
+import { send } from "../offline/outbox";
 import { announce } from "../parts/announce";
 import { Field, Form } from "../parts/form";
 import { NoticeLink } from "../parts/noticelink";
 import { t } from "../words";
 import { enrolment } from "./enrolment";
+import { goOn } from "./goon";
 import type { Here } from "./here";
 
 export function Newcomer({ here }: { here: Here }) {
   const { workspace, session } = here;
   const [name, set] = useState("");
-  const enrolled = useRef(""); // a retry does not add the person again
   const add = async () => {
-    if (!enrolled.current) {
-      const { participant, request } = enrolment(here, name.trim(), false);
-      await tell("InitiativeService/EnrolParticipants", request);
-      enrolled.current = participant;
-    }
-    await tell("SessionService/SeatParticipants", { workspace, session, seats: [{ participant: enrolled.current }] });
-    announce({ key: "web/newcomer-done", with: { name: name.trim() } });
+    const typed = name.trim();
+    const about = `newcomer:${session}`;
+    const { participant, request } = enrolment(here, typed, false);
+    goOn(async () => {
+      await send("InitiativeService/EnrolParticipants", request, about, typed);
+      if (
+        await send("SessionService/SeatParticipants", { workspace, session, seats: [{ participant }] }, about, typed)
+      ) {
+        announce({ key: "web/newcomer-done", with: { name: typed } });
+      }
+    });
     set("");
-    enrolled.current = "";
   };
   return (
     <Form
@@ -30,7 +33,6 @@ export function Newcomer({ here }: { here: Here }) {
       label={t("web/newcomer")}
       check={() => (name.trim() ? {} : { newcomer: { key: "web/newcomer-missing" } })}
       send={add}
-      goesOn
     >
       <NoticeLink workspace={workspace} />
       <Field id="newcomer" label={t("web/newcomer")} value={name} set={set} max={80} />

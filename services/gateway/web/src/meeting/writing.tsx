@@ -1,8 +1,9 @@
 // Silent writing for participants. The text stays on the phone; the server only counts that one was written. Authors
 // read it out in the round that follows, and can publish it in the minutes under their name.
 import { useEffect, useState } from "preact/hooks";
+import { send } from "../offline/outbox";
 import { announce } from "../parts/announce";
-import { Button, Field } from "../parts/form";
+import { Button, Field, since } from "../parts/form";
 import { Readers } from "../parts/readers";
 import { t } from "../words";
 import { Trouble, useDoing } from "./doing";
@@ -12,7 +13,7 @@ import { type Here, current, where } from "./here";
 export function Writing({ here }: { here: Here }) {
   const doing = useDoing();
   const item = current(here.view);
-  const [{ text, counted }, change, discard] = useDraft(writingKey(here, item), { text: "", counted: false });
+  const [{ text, counted }, change, discard, latest] = useDraft(writingKey(here, item), { text: "", counted: false });
   const [open, setOpen] = useState(text !== "");
   const isSilent = here.view.writing !== undefined;
   useEffect(() => {
@@ -31,9 +32,15 @@ export function Writing({ here }: { here: Here }) {
   const publish = async () => {
     if (!item || !(await count())) return;
     const said = { by: here.mine ?? "", kind: "CONTRIBUTION_KIND_STATEMENT" as const, text: { clear: text.trim() } };
-    if (!(await doing.tell("ItemService/RecordContributions", { ...where(here, item), contributions: [said] }))) return;
-    change({ text: "" });
-    announce({ key: "web/writing-released" });
+    const request = { ...where(here, item), contributions: [said] };
+    let arrived = false;
+    const put = async () => {
+      arrived = await send("ItemService/RecordContributions", request, `item:${item.id}`, said.text.clear);
+    };
+    if (!(await doing.work(put))) return;
+
+    change({ text: since(text, latest().text) });
+    if (arrived) announce({ key: "web/writing-released" });
   };
 
   if (!isSilent && !text) return null;

@@ -23,6 +23,9 @@ const Wrong = createContext<Problems>({}), Waits = createContext(false), DraftKe
 // since gives what was typed in a field after what it held was sent: what comes after it, or all of it when it was changed elsewhere.
 export const since = (sent: string, now: string): string => now.startsWith(sent.trim()) ? now.slice(sent.trim().length).trimStart() : now;
 
+// Counts the sends that failed. A form's send can show its failure itself and resolve, and the drafts must stay then too.
+let failures = 0;
+
 // Sending is one thing that is sent at a time, and what came back when it was refused.
 export interface Sending {
   busy: boolean;
@@ -56,6 +59,7 @@ export function useSending({ holdsInput = false } = {}): Sending {
       return true;
     } catch (cause) {
       if (isGone.current && cause instanceof Refusal) cause.keep?.();
+      failures++;
       set({ busy: false, refused: cause instanceof Refusal ? cause : new Refusal({ key: "web/error-other", with: { code: String(cause) } }), again: () => send(put) });
       return false;
     } finally {
@@ -90,7 +94,9 @@ export function Form({ check = () => ({}), send, action, cancel, instead, goesOn
   const wrong = Object.entries(problems), draftKeys = useRef(new Set<string>()).current;
   const sendAndDiscard = async () => {
     const sent = [...draftKeys].map((key) => [key, kept(key)] as const);
+    const failuresBefore = failures;
     await send();
+    if (failures > failuresBefore) return;
     for (const [key, text] of sent) if (kept(key) === text) keep(key, undefined);
   };
   const giveUp = () => {
@@ -195,18 +201,20 @@ interface FieldProps {
   max?: number;
   // What is wrong with it, in a form of another kind.
   wrong?: Message | undefined;
+  // It is being sent, in a form of another kind.
+  locked?: boolean;
   class?: string;
   autoComplete?: string;
 }
 
 // Field is a text, a number, a day or a time, with its label, a hint and what is wrong with it.
-export function Field({ id, label, value, set, hint, wrong, type = "text", lines, draft = true, max, class: look = "", autoComplete = "off" }: FieldProps) {
+export function Field({ id, label, value, set, hint, wrong, locked = false, type = "text", lines, draft = true, max, class: look = "", autoComplete = "off" }: FieldProps) {
   const long = max ? over(value, max) : 0, found = useContext(Wrong)[id] ?? wrong;
   const problem: Message | undefined = long ? { key: "web/too-long", with: { n: long, most: max ?? 0 } } : found;
   const key = draft && !/^(P\d|past-)/.test(id) ? fieldKey(id) : undefined, save = useKept(key, !!lines, value, set), typed = (now: string) => { save(now); set(now); };
   const draftKeys = useContext(DraftKeys);
   if (key) draftKeys?.add(key);
-  const own = { id, value, "data-over": long || undefined, readOnly: useContext(Waits), class: "form-control", onInput: (e: InputEvent) => typed((e.target as HTMLInputElement).value), ...described(id, hint, problem) };
+  const own = { id, value, "data-over": long || undefined, readOnly: useContext(Waits) || locked, class: "form-control", onInput: (e: InputEvent) => typed((e.target as HTMLInputElement).value), ...described(id, hint, problem) };
   return (
     <div class={`ask ${look} ${problem ? "is-wrong" : ""}`}>
       <label for={id}>{label}</label>

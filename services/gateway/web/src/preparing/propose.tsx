@@ -1,14 +1,15 @@
 // Proposing an item for an agenda.
-import { useRef, useState } from "preact/hooks";
-import { ask, tell } from "../api";
+import { useState } from "preact/hooks";
 import type { ItemPurposeJson } from "../gen/tavolo/event/v1/item_pb";
 import { FieldNames, textOf } from "../marks/fields";
 import { Unsent } from "../parts/unsent";
+import { goOn } from "../meeting/goon";
 import { outbox, send } from "../offline/outbox";
 import { announce } from "../parts/announce";
-import { Field, Form, type Problems, since } from "../parts/form";
+import { Field, Form, type Problems } from "../parts/form";
 import { fieldKey, kept as keptDraft } from "../parts/kept";
 import { people } from "../parts/people";
+import { own } from "../typed";
 import { newId } from "../uuid";
 import { OwnReaders } from "../parts/ownreaders";
 import { t } from "../words";
@@ -32,48 +33,40 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
     [purpose, setPurpose] = useState(""),
     [minutes, setMinutes] = useState(""),
     [proposer, setProposer] = useState(""),
-    kept = useRef({ title: "", item: "" }),
     about = `propose:${table.initiative}`;
   const propose = async () => {
     const words = title.trim();
-    if (kept.current.title !== words) kept.current = { title: words, item: `${table.initiative}:${newId("a")}` };
-    const { item } = kept.current;
+    const item = `${table.initiative}:${newId("a")}`;
     const proposedBy = table.facilitates ? proposer : table.mine;
-    const arrived = await send(
-      "ItemService/ProposeItem",
-      {
-        workspace: table.workspace,
-        item,
-        title: textOf(words),
-        minutes: Number(minutes) || 0,
-        ...(purpose && { purpose: purpose as ItemPurposeJson }),
-        ...(proposedBy && { proposedBy }),
-      },
-      about,
-      words,
-    );
-    kept.current = { title: "", item: "" };
-    setTitle((now) => since(title, now));
-    setMinutes((now) => (now === minutes ? "" : now));
-    setPurpose("");
-    setProposer((now) => (now === proposer ? "" : now));
-    if (table.facilitates) await admitOwn(table, item);
-    if (!arrived) return;
-    announce({ key: "web/proposed", with: { title: words } });
+    const request = {
+      workspace: table.workspace,
+      item,
+      title: textOf(words),
+      minutes: Number(minutes) || 0,
+      ...(purpose && { purpose: purpose as ItemPurposeJson }),
+      ...(proposedBy && { proposedBy }),
+    };
+    goOn(async () => {
+      const arrived = await send("ItemService/ProposeItem", request, about, words);
+      if (table.facilitates) await admitOwn(table, item, words);
+      if (arrived) announce({ key: "web/proposed", with: { title: words } });
+    });
+    for (const set of [setTitle, setMinutes, setPurpose, setProposer]) set("");
   };
+  const underWay = outbox().unsent.value.filter((u) => u.about === about && u.state === "sending");
   const check = (): Problems => ({
     ...(!title.trim() && { "propose-title": { key: "web/item-missing" } as const }),
     ...minutesWrong("propose-minutes", minutes),
   });
   const whose = table.facilitates && <Proposer id="propose" table={table} value={proposer} set={setProposer} />;
   const form = inLine ? (
-    <Form action={t("web/plan-add")} label={t("web/propose")} check={check} send={propose} goesOn>
+    <Form action={t("web/plan-add")} label={t("web/propose")} check={check} send={propose}>
       <Field id="propose-title" label={t("web/plan-another")} value={title} set={setTitle} max={400} />
       <FieldNames field="propose-title" text={title} />
       {whose || <OwnReaders named line="web/who-reads-item" />}
     </Form>
   ) : (
-    <Form action={t("web/propose-send")} label={t("web/propose")} check={check} send={propose} goesOn>
+    <Form action={t("web/propose-send")} label={t("web/propose")} check={check} send={propose}>
       <Words
         id="propose"
         title={title}
@@ -98,6 +91,11 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
       ) : (
         form
       )}
+      {underWay.map(({ id, text }) => (
+        <p key={id} class="hint">
+          {t("web/vote-sending")} {own(text)}
+        </p>
+      ))}
       <Unsent about={about} all={people([])} />
     </>
   );
@@ -105,14 +103,15 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
 
 // admitOwn accepts an item that a facilitator typed. Without a connection, the outbox accepts it later, and the
 // agenda follows if the page is still there.
-async function admitOwn({ workspace, initiative, session }: Table, item: string) {
-  const about = `admit:${initiative}`,
-    add = async () => {
-      const { items = [] } = await ask("SessionService/GetSession", { workspace, session });
-      await tell("SessionService/SetAgenda", { workspace, session, items: [...items.map((i) => i.id ?? ""), item] });
-    };
-  if (await send("ItemService/AdmitItem", { workspace, item, reason: { clear: t("web/propose-own-reason") } }, about))
-    return add();
+async function admitOwn({ workspace, initiative, session }: Table, item: string, title: string) {
+  const about = `admit:${initiative}`;
+  const admission = { workspace, item, reason: { clear: t("web/propose-own-reason") } };
+  const add = () => send("SessionService/SetAgenda", { workspace, session, items: [item], append: true }, about, title);
+  if (await send("ItemService/AdmitItem", admission, about, title)) {
+    await add();
+    return;
+  }
+
   const box = outbox(),
     stop = box.unsent.subscribe((list) => {
       const waits = list.find((u) => u.about === about && (u.request as { item?: string }).item === item);
