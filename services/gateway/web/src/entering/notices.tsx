@@ -16,7 +16,7 @@ export function Notices() {
       <MergedSeats />
       <Admissions />
       {entered.value && signedIn() && isOfferHere && (
-        <details class="fold own-words" open={offersWordsFirst()}>
+        <details class="fold words-fold" open={offersWordsFirst()}>
           <summary>{t("web/way-fold")}</summary>
           <WayBack />
         </details>
