@@ -19,11 +19,28 @@ type checker struct {
 func checkFile(r *reader, f *File) {
 	c := &checker{reader: r, file: f}
 	root := f.root
+	if entries := max(len(f.Items)+len(f.Refused), f.decisionCount()); entries > MaxEntries && len(r.problems) == 0 {
+		r.reportFile("minutes/too-many-entries", "limit", strconv.Itoa(MaxEntries), "size", strconv.Itoa(entries))
+		return
+	}
+
 	c.checkInitiative(root.get("initiative"))
 	c.checkSession(root.get("session"))
 	c.checkParticipants(root.get("participants"))
 	c.fillElectorates()
+	if r.valueCount > MaxValues {
+		r.reportFile("minutes/too-many-values", "limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(r.valueCount))
+		return
+	}
+
 	c.checkItems(root.get("items"), root.get("refused_items"))
+}
+
+func (f *File) decisionCount() (count int) {
+	for _, item := range f.Items {
+		count += len(item.Decisions)
+	}
+	return count
 }
 
 func (c *checker) fillElectorates() {
@@ -61,6 +78,12 @@ func (c *checker) fillElectorate(d *Decision, electorateNode *node) {
 	hasResultButNoVoters := electorateNode == nil && (d.Tally != nil || d.StatedOutcome != "")
 	isPublicYesNoVote := !d.isSecret() && len(d.Options) == 0 && !d.ClaimedConsensus
 	if !(hasResultButNoVoters && isPublicYesNoVote || electorateNode == nil && c.isAgreement(d)) {
+		return
+	}
+
+	// These voters count as if the file listed them, or a small file could have millions.
+	const valuesPerVoter = 3
+	if c.valueCount += valuesPerVoter * len(c.file.Participants); c.valueCount > MaxValues {
 		return
 	}
 

@@ -136,7 +136,10 @@ var unreadableFiles = map[string]struct {
 	"too many JSON values": {
 		`{"a":[` + strings.Repeat("1,", minutes.MaxValues) + `1]}`, "too-many-values", 1, 7 + 2*(minutes.MaxValues-2),
 	},
-	"too large": {strings.Repeat("#", minutes.MaxBytes+1), "too-large", 1, 1},
+	"too large":                {strings.Repeat("#", minutes.MaxBytes+1), "too-large", 1, 1},
+	"too many items":           {largeFile(1, minutes.MaxEntries+1, 0), "too-many-entries", 1, 1},
+	"too many decisions":       {largeFile(1, 1, minutes.MaxEntries+1), "too-many-entries", 1, 1},
+	"too many unlisted voters": {largeFile(200, 1, 200), "too-many-values", 1, 1},
 }
 
 func TestParse_RefusesOtherFiles(t *testing.T) {
@@ -409,4 +412,24 @@ func TestLimitProblemsStateTheActualSize(t *testing.T) {
 			t.Errorf("%s: %s says %v, want %s of %s", name, p.Code, p.Args, c.size, c.limit)
 		}
 	}
+}
+
+// largeFile returns a correct file whose last item has the decisions. All people are voters without being listed.
+func largeFile(people, items, decisions int) string {
+	text := []byte("format: tavolo-minutes/1\ndepartment: {id: dsm}\ninitiative: {id: casa, title: Casa}\n" +
+		"session: {id: s, title: Assemblea, opened_at: 2020-03-05T16:00:00+01:00}\nparticipants:\n")
+	for i := range people {
+		text = fmt.Appendf(text, "- {id: u%d, constituency: user}\n", i)
+	}
+
+	text = append(text, "items:\n"...)
+	for i := range items {
+		text = fmt.Appendf(text, "- id: p%d\n  title: Punto\n", i)
+	}
+
+	text = append(text, "  decisions: [\n"...)
+	for i := range decisions {
+		text = fmt.Appendf(text, "    {id: d%d, question: Va bene, stated_outcome: adopted},\n", i)
+	}
+	return string(text) + "  ]\n"
 }

@@ -3,10 +3,11 @@ package minutes
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -35,18 +36,21 @@ func Write(w io.Writer, f *File, format string) error {
 	return err
 }
 
-// Export returns a file as JSON. It refuses one that Parse would refuse for its size, with session/too-large-for-file.
+var sizeProblems = []string{"minutes/too-large", "minutes/too-many-values", "minutes/too-many-entries"}
+
+// Export returns a file as JSON. It refuses one that Parse refuses for its size, with session/too-large-for-file.
 func Export(f *File) ([]byte, error) {
 	var text bytes.Buffer
 	if err := Write(&text, f, "json"); err != nil {
 		return nil, err
 	}
 
-	const kib = 1 << 10
-	if values, _ := measureJSON(text.Bytes()); text.Len() > MaxBytes || values > MaxValues {
-		return nil, decider.Refuse("session/too-large-for-file",
-			"size", strconv.Itoa((text.Len()+kib-1)/kib), "most", strconv.Itoa(MaxBytes/kib),
-			"found", strconv.Itoa(values), "limit", strconv.Itoa(MaxValues))
+	_, err := Parse("", text.Bytes())
+	problems, _ := errors.AsType[Problems](err)
+	for _, problem := range problems {
+		if slices.Contains(sizeProblems, problem.Code) {
+			return nil, decider.Refuse("session/too-large-for-file", "size", problem.Args["size"], "limit", problem.Args["limit"])
+		}
 	}
 	return text.Bytes(), nil
 }

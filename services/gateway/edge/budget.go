@@ -18,8 +18,8 @@ const BudgetBytes = arrivalBytes + workBytes
 // The budget has a part for bodies that still arrive and one for those that are handled, so that a slow sender holds
 // only the size of its body, and delays no request that has arrived. A sender's share is less than the part.
 const (
-	arrivalBytes, arrivalShare = 4 * arrivalShare, 12 << 20 // a share fits the largest body
-	workBytes, workShare       = 96 << 20, 64 << 20
+	arrivalBytes, arrivalShare = 3 * arrivalShare, 12 << 20 // a share fits the largest body
+	workBytes, workShare       = 76 << 20, 64 << 20
 )
 
 // budgetPart is an amount of memory, of which one sender can hold only a share.
