@@ -26,6 +26,7 @@ var formOf = map[string]string{
 	"site/membership/questions.go":       "site/membership/ask.html",
 	"site/minutes/pagehandlers.go":       "site/minutes/question.html",
 	"site/questionnaires/respondent.go":  "site/questionnaires/question.html",
+	"web/src/deciding/delivered.ts":      "web/src/deciding/voting.tsx",
 	"web/src/meeting/turn.ts":            "web/src/meeting/floor.tsx",
 	"web/src/entering/answer.ts":         "web/src/entering/seat.tsx",
 
@@ -35,6 +36,7 @@ var formOf = map[string]string{
 	"web/src/deciding/lead.tsx":             "",
 	"web/src/deciding/showofhands.tsx":      "",
 	"web/src/meeting/tasks.tsx":             "", // buttons that take a task or give it back
+	"web/src/parts/unsent.tsx":              "", // it only names what waits
 }
 
 // holdsEntry reports whether a message has a person's words, ballot, side or consent.

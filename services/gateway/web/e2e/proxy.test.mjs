@@ -108,7 +108,7 @@ for (const kind of proxies) {
     await page.locator(".unsent", { hasText: "All'ombra, per favore." }).waitFor();
     await until("both to be tried in vain, again and again", () => answers.length >= 3);
     assert.ok(answers.every((status) => status === 502), `the proxy answers instead: ${answers}`);
-    assert.equal(await page.getByText(/non è stato accettato|Non accettato/).count(), 0);
+    assert.equal(await page.getByText(/non è stato contato|Non accettato/).count(), 0);
     await becomes(() => page.locator(".dock .one").textContent(), "Non ancora inviato");
     await becomes(() => page.locator(".line").textContent(), /Non ancora inviato\. Tavolo invia tutto da solo/);
 

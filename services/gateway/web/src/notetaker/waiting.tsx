@@ -44,13 +44,14 @@ function linksTo(list: Unsent[]): Map<string, string> {
 
 export function Waiting() {
   const list = unsent().filter((u) => isWaiting(u) || meetingOf(u)); // other refusals have their notice (parts/unsent.tsx)
+  const isAllSent = hasArrived.value && unsent().length === 0;
   const waiting = list.filter(isWaiting);
   const refused = thingsIn(list.filter((u) => !isWaiting(u)));
 
   return (
     <div class="waiting">
       <div role="status">
-        {list.length === 0 && hasArrived.value && <span class="waiting-sign i-check">{t("web/waiting-sent")}</span>}
+        {isAllSent && <span class="waiting-sign i-check">{t("web/waiting-sent")}</span>}
       </div>
       {list.length > 0 && (
         <details class="menu" name="menu">

@@ -13,7 +13,8 @@ function hasBallot(d: DecisionViewJson, voter: string, refused: Unsent): boolean
   if (isAdvice || !d.box) return (isAdvice ? d.advice : d.ballots)?.some((b) => b.participant === voter) ?? false;
 
   // A secret vote says who took part only after its count, and only with enough ballots.
-  return d.box.tookPart?.includes(voter) ?? refused.ballot?.replaces ?? false;
+  const { tookPart = [] } = d.box;
+  return tookPart.length > 0 ? tookPart.includes(voter) : refused.ballot?.replaces === true;
 }
 
 export function EarlierBallot({ refused }: { refused: Unsent }) {
