@@ -44,7 +44,7 @@ func TestDepartments_SameNameHasDistinctColumn(t *testing.T) {
 		{Id: "a", Name: "Salute mentale", Apart: "Lazio"}, {Id: "b", Name: "Salute mentale", Apart: "Umbria"},
 		{Id: "c", Name: "Ovest"},
 	}
-	e.Departments.Rows = []*apiv1.LedgerRow{{Key: "a", Role: "none"}, {Key: "b", Role: "none"}, {Key: "c", Role: "none"}}
+	e.Departments.Rows = []*apiv1.LedgerRow{{Key: "a"}, {Key: "b"}, {Key: "c"}}
 
 	assertColumn(t, e, "departments", "name", "it", "Salute mentale", "Salute mentale", "Ovest")
 	assertColumn(t, e, "departments", "distinct_name", "it", "Salute mentale (Lazio)", "Salute mentale (Umbria)", "Ovest")

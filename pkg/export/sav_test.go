@@ -417,7 +417,7 @@ func TestWriteSAV_TablesOfAnyDepartmentsCanBeJoined(t *testing.T) {
 				Session: id, Id: id, ClosedAt: closedAt,
 				Roles: []*apiv1.Judgement{{Who: "users:strict", Role: "none", RoleAtDecision: "none", Reason: "absent"}}}}},
 			Workspaces:  &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: id, Name: id, Region: id}}},
-			Departments: &apiv1.ListRoleLedgerResponse{Rows: []*apiv1.LedgerRow{{Key: id, Role: "none"}}},
+			Departments: &apiv1.ListRoleLedgerResponse{Rows: []*apiv1.LedgerRow{{Key: id}}},
 			Findings: &apiv1.ListFindingsResponse{Findings: []*apiv1.FindingView{{
 				Workspace: id, Code: "rerun", At: closedAt, Item: full, Decisions: []string{full},
 			}}},

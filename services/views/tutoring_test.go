@@ -68,11 +68,9 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.Why.Subject:            &apiv1.WhyRequest{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Who: "u1"},
 		query.Power.Subject:          &apiv1.PowerRequest{Rule: viewstest.Majority(), Electors: electors},
 		// a third person
-		query.PersonalRecord.Subject: &apiv1.OfOneRequest{Workspace: "dsm", Initiative: "csm", Participant: "u2"},
-		query.Recorded.Subject:       &apiv1.RecordedRequest{Workspace: "dsm", Initiative: "csm", Session: "s1"},
-		query.ListRoleLedger.Subject: &apiv1.ListRoleLedgerRequest{
-			Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-		},
+		query.PersonalRecord.Subject:       &apiv1.OfOneRequest{Workspace: "dsm", Initiative: "csm", Participant: "u2"},
+		query.Recorded.Subject:             &apiv1.RecordedRequest{Workspace: "dsm", Initiative: "csm", Session: "s1"},
+		query.ListRoleLedger.Subject:       &apiv1.ListRoleLedgerRequest{Period: period},
 		query.GroupFigures.Subject:         &apiv1.ListHeadlinesRequest{Workspace: "dsm", Initiative: "csm", Period: period},
 		query.GroupFigureDecisions.Subject: &apiv1.ListEvaluatedDecisionsRequest{Workspace: "dsm", Initiative: "csm", Period: period},
 		query.GetFacts.Subject: &apiv1.GetFactsRequest{

@@ -243,9 +243,9 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 			Who: p.Who, Departments: []string{department},
 		}})
 
-		add(&apiv1.ListRoleLedgerRequest{
-			Workspace: department, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 100, WithRoles: true,
-			WithDecisions: true,
+		add(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: p})
+		add(&apiv1.GetFactsRequest{
+			Workspace: department, Period: p, WithSides: true, NamedCases: 100, Quoted: apiv1.QuotedDecisions_QUOTED_DECISIONS_LATEST,
 		})
 	}
 

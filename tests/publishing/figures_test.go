@@ -40,9 +40,8 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	receiver.ExpectPage("/v1/export/departments.csv?place=nation", "dsm-esempio,DSM Esempio")
 
 	for method, request := range map[string]string{
-		apipath.EvidenceServiceGetTable3: `{"period":{"otherMachines":true}}`,
-		apipath.EvidenceServiceListRoleLedger: `{"level":"LEDGER_LEVEL_WORKSPACE",` +
-			`"period":{"otherMachines":true,"regions":["08"]}}`,
+		apipath.EvidenceServiceGetTable3:      `{"period":{"otherMachines":true}}`,
+		apipath.EvidenceServiceListRoleLedger: `{"period":{"otherMachines":true,"regions":["08"]}}`,
 	} {
 		if body := receiver.MustPost(method, request); !strings.Contains(body, `"id":"dsm-esempio"`) {
 			t.Errorf("%s = %s, want the other department as received", method, body)

@@ -247,12 +247,7 @@ func periodOfDays(from, to, who string) *apiv1.EvidencePeriod {
 type exchange struct{ request, response proto.Message }
 
 func requestsOfCounts(scope eventv1.Scope) (exchanges []exchange) {
-	for _, level := range []apiv1.LedgerLevel{
-		apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER,
-	} {
-		exchanges = append(exchanges,
-			exchange{&apiv1.ListRoleLedgerRequest{Level: level, Scope: scope}, &apiv1.ListRoleLedgerResponse{}})
-	}
+	exchanges = []exchange{{&apiv1.ListRoleLedgerRequest{Scope: scope}, &apiv1.ListRoleLedgerResponse{}}}
 	if scope != 0 { // Table 3 has no filter
 		return exchanges
 	}

@@ -63,7 +63,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 		t.Fatalf("snapshot = %+v, want its name in the citation and the hash of these 3 lines:\n%s", snapshot, before)
 	}
 
-	ledgerRequest := `{"workspace":"dsm-esempio","level":"LEDGER_LEVEL_INITIATIVE","withDecisions":true,"period":{"knownAt":"` + snapshot.KnownAt + `"}}`
+	ledgerRequest := `{"workspace":"dsm-esempio","period":{"knownAt":"` + snapshot.KnownAt + `"}}`
 	ledger := fetchOK(http.MethodPost, url+apipath.EvidenceServiceListRoleLedger, ledgerRequest)
 
 	importChanged(first, "u1, standing: binding_vote, ballot: for", "u1, standing: binding_vote, ballot: against",

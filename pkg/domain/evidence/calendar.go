@@ -1,7 +1,6 @@
 package evidence
 
 import (
-	"fmt"
 	"time"
 
 	"tavolo/internal/locale/italy"
@@ -28,12 +27,6 @@ func quarterStart(at time.Time) time.Time {
 
 func yearStart(at time.Time) time.Time {
 	return time.Date(at.In(italy.Zone).Year(), time.January, 1, 0, 0, 0, 0, italy.Zone)
-}
-
-// Quarter returns the quarter that contains at, in the form "2026-Q1".
-func Quarter(at time.Time) string {
-	start := quarterStart(at)
-	return fmt.Sprintf("%d-Q%d", start.Year(), (start.Month()-time.January)/monthsPerQuarter+1)
 }
 
 // LastMonth returns the start of the last month of a period that ends before to. A period that ends at midnight in UTC

@@ -26,6 +26,11 @@ var (
 	spanFields     = cmp.AllowUnexported(BallotSpan{})
 )
 
+func quarterName(at time.Time) string {
+	start := quarterStart(at)
+	return fmt.Sprintf("%d-Q%d", start.Year(), (start.Month()-time.January)/monthsPerQuarter+1)
+}
+
 func nthQuarter(n int) time.Time {
 	return time.Date(2020, time.Month(1+n*monthsPerQuarter), 1, 0, 0, 0, 0, italy.Zone)
 }
@@ -67,7 +72,7 @@ func TestSpans_JoinYearsWithoutOne(t *testing.T) {
 
 		var got []string
 		for _, span := range facts.evaluatorsRates(VotesWon, time.Time{}, nthQuarter(len(quarters))) {
-			got = append(got, fmt.Sprint(Quarter(span.From), " to ", Quarter(span.To)))
+			got = append(got, fmt.Sprint(quarterName(span.From), " to ", quarterName(span.To)))
 		}
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("spans of %q (-want +got):\n%s", record, d)

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/evidence/evidencetest"
 	"tavolo/pkg/domain/role"
@@ -193,50 +191,6 @@ func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 	if total.Total() != 4 || total.Included != 3 || total.Role != role.Decisive || total.Excluded[role.NoRule] != 1 || total.Share(role.Decisive).Percent() != "66.7" {
 		t.Errorf("Over = %+v, want decisive in 2 of 3 included decisions, and 1 excluded", total)
 	}
-	if want := []string{"a/i:s:1", "a/i:s:2", "a/i:t:1", "b/i:s:1"}; !slices.Equal(total.Decisions, want) {
-		t.Errorf("Decisions = %v, want %v", total.Decisions, want)
-	}
-
-	var keys []string
-	for _, a := range evidence.SummarizeBy(evidence.BySession, lines) {
-		keys = append(keys, fmt.Sprint(a.Key, " ", a.Role, " ", a.Included))
-	}
-
-	if want := []string{"a/i:s none 1", "a/i:t decisive 1", "b/i:s decisive 1"}; !slices.Equal(keys, want) {
-		t.Errorf("By session = %v, want %v", keys, want)
-	}
-	if n := len(evidence.SummarizeBy(evidence.ByInitiative, lines)); n != 2 {
-		t.Errorf("got %d initiatives, want 2: one in each workspace", n)
-	}
-}
-
-// Groups of lines add up to the total at every level.
-func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
-	t.Parallel()
-
-	rapid.Check(t, func(t *rapid.T) {
-		lines := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) evidence.Line {
-			letter := func(letters string) string { return string(rapid.SampledFrom([]rune(letters)).Draw(t, "id")) }
-			l := evidence.Line{Workspace: letter("ab"), Initiative: letter("ij"), ClosedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "at"), 0)}
-			l.Session, l.Decision = l.Initiative+":"+letter("st"), letter("12345")
-			l.Role = rapid.SampledFrom([]role.Role{role.None, role.Consultative, role.Decisive, role.Other}).Draw(t, "role")
-			if l.Role == role.Other {
-				l.Reason = rapid.SampledFrom([]role.Reason{role.NoRule, role.DrawnByLot}).Draw(t, "reason")
-			}
-			return l
-		}), 0, 12).Draw(t, "lines")
-
-		whole := evidence.Summarize("", lines)
-		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.BySession, evidence.ByQuarter} {
-			total, decisive := 0, 0
-			for _, a := range evidence.SummarizeBy(level, lines) {
-				total, decisive = total+a.Total(), decisive+a.Distribution[role.Decisive]
-			}
-			if total != len(lines) || decisive != whole.Distribution[role.Decisive] {
-				t.Fatalf("by %s: %d lines, %d decisive; want those of %+v", level, total, decisive, whole)
-			}
-		}
-	})
 }
 
 func TestTable3_CountsUnconfirmedAndQuestionedRowsApart(t *testing.T) {

@@ -151,13 +151,6 @@ func (r Reader) RedactRoles(list *apiv1.ListRolesResponse) {
 	}
 }
 
-// RedactRoleLedger is like RedactRoles, for the role ledger, which is a table of the roles in each decision.
-func (r Reader) RedactRoleLedger(ledger *apiv1.ListRoleLedgerResponse) {
-	for _, row := range ledger.Rows {
-		r.redactDecisionRoles(row.Roles)
-	}
-}
-
 // RedactFindings leaves to facilitators the evidence of a finding about a side, which cites what single people did. For
 // evaluators it also removes the number of objectors, because that number shows how people voted.
 func (r Reader) RedactFindings(list *apiv1.ListFindingsResponse) {

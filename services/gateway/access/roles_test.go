@@ -20,8 +20,6 @@ func checkRoles(t *testing.T, name, given string, want becomes) {
 
 	whole, parts := within(`decisions: {`, `}`)
 	checkReaders(t, name, Reader.RedactRoles, whole, parts)
-	whole, parts = within(`rows: [{}, {roles: {`, `}}]`)
-	checkReaders(t, name+" in the ledger", Reader.RedactRoleLedger, whole, parts)
 	whole, parts = within(`decisions: {decision: {`, `}}`)
 	checkReaders(t, name+" among evaluated decisions", Reader.RedactEvaluatedDecisions, whole, parts)
 }

@@ -48,10 +48,6 @@ func (api *API) explainRoles(ctx context.Context, lang string, request, response
 				judgement.Explanation = roletext.Explain(lang, CaseOfEvaluated(evaluated)).String()
 			}
 		}
-	case interface{ GetRows() []*apiv1.LedgerRow }:
-		for _, row := range response.GetRows() {
-			explainAll(row.Roles, false)
-		}
 	}
 }
 

@@ -58,8 +58,8 @@ var (
 	GetPeopleTable = apiQuery(query.GetPeopleTable, noRedaction, aboutSides, asInMinutes)
 	// SummariseRoles counts the roles of service users in many decisions.
 	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction, aboutSides)
-	// ListRoleLedger returns a table of who had how much influence (which role) in each decision.
-	ListRoleLedger = apiQuery(query.ListRoleLedger, access.Reader.RedactRoleLedger, aboutSides, asInMinutes)
+	// ListRoleLedger counts the roles in each department's decisions.
+	ListRoleLedger = apiQuery(query.ListRoleLedger, noRedaction, aboutSides, asInMinutes)
 	ListFindings   = apiQuery(query.ListFindings, access.Reader.RedactFindings, aboutSides, asInMinutes,
 		logEvaluator(access.ReadOfFindings))
 	ListEvents    = apiQuery(query.ListEvents, access.Reader.RedactEvents, asInMinutes)

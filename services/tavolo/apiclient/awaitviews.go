@@ -26,7 +26,7 @@ func AwaitViews(ctx context.Context, nc *nats.Conn) error {
 		defer cancel()
 
 		_, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
-			Period: &apiv1.EvidencePeriod{CaughtUp: true}, Limit: 1,
+			Period: &apiv1.EvidencePeriod{CaughtUp: true},
 		})
 		return err
 	})

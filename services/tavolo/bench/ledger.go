@@ -162,62 +162,36 @@ func insertFakeDecisions(ctx context.Context, dbPath string) (err error) {
 }
 
 // measureLedger measures the p99 response time of the "role ledger", a report on the role that service users had in
-// each decision. It queries the counts, and a random page. The baseline (printed as "floor") is a query for an
+// each decision. It queries the counts. The baseline (printed as "floor") is a query for an
 // initiative that does not exist, which looks up a single row.
 func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]ResultRow, error) {
-	random := rand.New(rand.NewPCG(2, 2))
-	queries := []struct {
-		what string
-		send func() error
-	}{
-		{"role ledger at 1,000,000 decisions: counts of the department", func() error {
-			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: benchWorkspace})
-			if err == nil && int(page.Decisions) != fakeDecisionCount {
-				return fmt.Errorf("ListRoleLedger reported %d decisions, want %d", page.Decisions, fakeDecisionCount)
+	var baselineP99s, queryP99s []float64
+	for range rounds {
+		var baselineMillis, queryMillis []float64
+		for range ledgerQueries {
+			start := time.Now()
+			queryMissingInitiative(ctx, nc, 0)
+			baselineMillis = append(baselineMillis, millisecondsSince(start))
+
+			start = time.Now()
+			counts, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: benchWorkspace})
+			if err != nil {
+				return nil, err
 			}
-			return err
-		}},
-		{"role ledger at 1,000,000 decisions: a page of 50, anywhere", func() error {
-			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
-				Workspace: benchWorkspace, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 50,
-				Skip: uint32(random.IntN(fakeDecisionCount - 50)),
-			})
-			if err == nil && len(page.Rows) != 50 {
-				return fmt.Errorf("ListRoleLedger returned %d rows, want 50", len(page.Rows))
+			if int(counts.Decisions) != fakeDecisionCount {
+				return nil, fmt.Errorf("ListRoleLedger reported %d decisions, want %d", counts.Decisions, fakeDecisionCount)
 			}
-			return err
-		}},
-	}
-
-	var rows []ResultRow
-	for _, q := range queries {
-		var baselineP99s, queryP99s []float64
-		for range rounds {
-			var baselineMillis, queryMillis []float64
-			for range ledgerQueries {
-				start := time.Now()
-				queryMissingInitiative(ctx, nc, 0)
-				baselineMillis = append(baselineMillis, millisecondsSince(start))
-
-				start = time.Now()
-				if err := q.send(); err != nil {
-					return nil, err
-				}
-
-				queryMillis = append(queryMillis, millisecondsSince(start))
-			}
-
-			baselineP99s = append(baselineP99s, percentile(baselineMillis, 0.99))
-			queryP99s = append(queryP99s, percentile(queryMillis, 0.99))
+			queryMillis = append(queryMillis, millisecondsSince(start))
 		}
 
-		// In the output, "floor" is the baseline, and "a question over the bus" is a NATS request.
-		note := "floor: a question over the bus that looks up one row; " +
-			"the decisions were written into the tables, not recorded"
-		rows = append(rows, compareToBaseline(q.what+", p99", "ms", "< 20 ms", note, baselineP99s, queryP99s))
+		baselineP99s = append(baselineP99s, percentile(baselineMillis, 0.99))
+		queryP99s = append(queryP99s, percentile(queryMillis, 0.99))
 	}
 
-	return rows, nil
+	// In the output, "floor" is the baseline, and "a question over the bus" is a NATS request.
+	const label = "role ledger at 1,000,000 decisions: counts of the department, p99"
+	note := "floor: a question over the bus that looks up one row; the decisions were written into the tables, not recorded"
+	return []ResultRow{compareToBaseline(label, "ms", "< 20 ms", note, baselineP99s, queryP99s)}, nil
 }
 
 func benchExport(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error) {

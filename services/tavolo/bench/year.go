@@ -24,6 +24,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/site/doc"
 )
 
 // benchRequest is an HTTP request that the benchmark sends: a call of an API method, or a GET of the path if message is
@@ -281,34 +282,27 @@ func evaluatorPages(departments []*apiv1.WorkspaceView, send sender) ([]evaluato
 	), nil
 }
 
-// pickSampleDecision takes the middle row of the report that lists the department's decisions, which the API calls the
-// "role ledger".
+// pickSampleDecision takes the middle one of a department's decisions.
 func pickSampleDecision(
 	department string, send sender,
 ) (id string, closedAt *timestamppb.Timestamp, err error) {
-	decisionList := &apiv1.ListRoleLedgerResponse{}
-	listRequest := roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
-		Workspace: department, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-	})
+	decisionList := &apiv1.ListRolesResponse{}
+	listRequest := benchRequest{apipath.RoleServiceListRoles, &apiv1.ListRolesRequest{Workspace: department, UsersOnly: true, CaughtUp: true}}
 	if err := decodeResponse(send, listRequest, decisionList); err != nil {
 		return "", nil, err
 	}
 
-	if len(decisionList.Rows) == 0 {
+	if len(decisionList.Decisions) == 0 {
 		return "", nil, errors.New("the data folder contains no decisions; run `tavolo generate` to create sample data")
 	}
 
-	id = strings.TrimPrefix(decisionList.Rows[len(decisionList.Rows)/2].Key, department+"/")
+	id = doc.FullID(decisionList.Decisions[len(decisionList.Decisions)/2])
 	view := &apiv1.DecisionView{}
 	err = decodeResponse(send, benchRequest{
 		apipath.DecisionServiceGetDecision, &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
 	}, view)
 
 	return id, view.ClosedAt, err
-}
-
-func roleLedgerRequest(q *apiv1.ListRoleLedgerRequest) benchRequest {
-	return benchRequest{apipath.EvidenceServiceListRoleLedger, q}
 }
 
 func pageAt(name, address string) evaluatorPage {

@@ -45,7 +45,8 @@ type ListEvaluatedDecisionsRequest struct {
 	Session string `protobuf:"bytes,8,opt,name=session,proto3" json:"session,omitempty"`
 	// Only the decisions that the first page counts in the row of this matter. Unset: all.
 	Matter v1.Matter `protobuf:"varint,9,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
-	// Only decisions with this role of the users; see ListRoleLedgerRequest.role. Empty: all.
+	// Only decisions with this role of the users: none, consultative, decisive or other. "counted": those that have any
+	// counted role. "left_out": the excluded ones. Empty: all.
 	Role string `protobuf:"bytes,10,opt,name=role,proto3" json:"role,omitempty"`
 	// Only requests and opinions to the management.
 	OnlyRequests bool `protobuf:"varint,11,opt,name=only_requests,json=onlyRequests,proto3" json:"only_requests,omitempty"`

@@ -26,71 +26,6 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// LedgerLevel is the level at which roles are aggregated.
-type LedgerLevel int32
-
-const (
-	// The same as LEDGER_LEVEL_WORKSPACE.
-	LedgerLevel_LEDGER_LEVEL_UNSPECIFIED LedgerLevel = 0
-	// Each decision by itself.
-	LedgerLevel_LEDGER_LEVEL_DECISION LedgerLevel = 1
-	// Each session.
-	LedgerLevel_LEDGER_LEVEL_SESSION LedgerLevel = 2
-	// Each initiative.
-	LedgerLevel_LEDGER_LEVEL_INITIATIVE LedgerLevel = 3
-	// Each workspace.
-	LedgerLevel_LEDGER_LEVEL_WORKSPACE LedgerLevel = 4
-	// Each Italian quarter of a year in each workspace.
-	LedgerLevel_LEDGER_LEVEL_QUARTER LedgerLevel = 8
-)
-
-// Enum value maps for LedgerLevel.
-var (
-	LedgerLevel_name = map[int32]string{
-		0: "LEDGER_LEVEL_UNSPECIFIED",
-		1: "LEDGER_LEVEL_DECISION",
-		2: "LEDGER_LEVEL_SESSION",
-		3: "LEDGER_LEVEL_INITIATIVE",
-		4: "LEDGER_LEVEL_WORKSPACE",
-		8: "LEDGER_LEVEL_QUARTER",
-	}
-	LedgerLevel_value = map[string]int32{
-		"LEDGER_LEVEL_UNSPECIFIED": 0,
-		"LEDGER_LEVEL_DECISION":    1,
-		"LEDGER_LEVEL_SESSION":     2,
-		"LEDGER_LEVEL_INITIATIVE":  3,
-		"LEDGER_LEVEL_WORKSPACE":   4,
-		"LEDGER_LEVEL_QUARTER":     8,
-	}
-)
-
-func (x LedgerLevel) Enum() *LedgerLevel {
-	p := new(LedgerLevel)
-	*p = x
-	return p
-}
-
-func (x LedgerLevel) String() string {
-	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
-}
-
-func (LedgerLevel) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_api_v1_evidence_proto_enumTypes[0].Descriptor()
-}
-
-func (LedgerLevel) Type() protoreflect.EnumType {
-	return &file_tavolo_api_v1_evidence_proto_enumTypes[0]
-}
-
-func (x LedgerLevel) Number() protoreflect.EnumNumber {
-	return protoreflect.EnumNumber(x)
-}
-
-// Deprecated: Use LedgerLevel.Descriptor instead.
-func (LedgerLevel) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_evidence_proto_rawDescGZIP(), []int{0}
-}
-
 // EvidencePeriod selects departments, a view of the users, and a period.
 type EvidencePeriod struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -262,7 +197,7 @@ func (x *EvidencePeriod) GetForPublication() bool {
 	return false
 }
 
-// ListRoleLedgerRequest asks for aggregated roles.
+// ListRoleLedgerRequest asks for each department's counts of roles.
 type ListRoleLedgerRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace. Empty: all workspaces; the caller must be allowed to read them all.
@@ -280,21 +215,7 @@ type ListRoleLedgerRequest struct {
 	// Only initiatives at this stage. Unset: all.
 	Stage v1.Stage `protobuf:"varint,7,opt,name=stage,proto3,enum=tavolo.event.v1.Stage" json:"stage,omitempty"`
 	// Only sessions of this kind. Unset: all.
-	Kind v1.SessionKind `protobuf:"varint,8,opt,name=kind,proto3,enum=tavolo.event.v1.SessionKind" json:"kind,omitempty"`
-	// The level of aggregation.
-	Level LedgerLevel `protobuf:"varint,9,opt,name=level,proto3,enum=tavolo.api.v1.LedgerLevel" json:"level,omitempty"`
-	// Returns the ids of the decisions in each aggregate.
-	WithDecisions bool `protobuf:"varint,12,opt,name=with_decisions,json=withDecisions,proto3" json:"with_decisions,omitempty"`
-	// Maximum number of rows. 0: all rows. With a limit, LEDGER_LEVEL_DECISION returns the latest decisions first.
-	Limit uint32 `protobuf:"varint,13,opt,name=limit,proto3" json:"limit,omitempty"`
-	// Number of rows to skip, for the next page.
-	Skip uint32 `protobuf:"varint,14,opt,name=skip,proto3" json:"skip,omitempty"`
-	// Only at LEDGER_LEVEL_DECISION and with a limit of at most 100: returns question, outcome and all roles of each
-	// decision.
-	WithRoles bool `protobuf:"varint,15,opt,name=with_roles,json=withRoles,proto3" json:"with_roles,omitempty"`
-	// Only at LEDGER_LEVEL_DECISION: filters the decisions by role, which is none, consultative, decisive or other.
-	// "counted": those that have any counted role. "left_out": the excluded ones. Empty: all.
-	Role          string `protobuf:"bytes,16,opt,name=role,proto3" json:"role,omitempty"`
+	Kind          v1.SessionKind `protobuf:"varint,8,opt,name=kind,proto3,enum=tavolo.event.v1.SessionKind" json:"kind,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -385,48 +306,6 @@ func (x *ListRoleLedgerRequest) GetKind() v1.SessionKind {
 	return v1.SessionKind(0)
 }
 
-func (x *ListRoleLedgerRequest) GetLevel() LedgerLevel {
-	if x != nil {
-		return x.Level
-	}
-	return LedgerLevel_LEDGER_LEVEL_UNSPECIFIED
-}
-
-func (x *ListRoleLedgerRequest) GetWithDecisions() bool {
-	if x != nil {
-		return x.WithDecisions
-	}
-	return false
-}
-
-func (x *ListRoleLedgerRequest) GetLimit() uint32 {
-	if x != nil {
-		return x.Limit
-	}
-	return 0
-}
-
-func (x *ListRoleLedgerRequest) GetSkip() uint32 {
-	if x != nil {
-		return x.Skip
-	}
-	return 0
-}
-
-func (x *ListRoleLedgerRequest) GetWithRoles() bool {
-	if x != nil {
-		return x.WithRoles
-	}
-	return false
-}
-
-func (x *ListRoleLedgerRequest) GetRole() string {
-	if x != nil {
-		return x.Role
-	}
-	return ""
-}
-
 // ListRoleLedgerResponse lists aggregates, sorted by key.
 type ListRoleLedgerResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -440,7 +319,7 @@ type ListRoleLedgerResponse struct {
 	Rows []*LedgerRow `protobuf:"bytes,5,rep,name=rows,proto3" json:"rows,omitempty"`
 	// Number of decisions in all aggregates.
 	Decisions uint32 `protobuf:"varint,6,opt,name=decisions,proto3" json:"decisions,omitempty"`
-	// Number of rows without limit and skip.
+	// Number of rows.
 	Total uint32 `protobuf:"varint,7,opt,name=total,proto3" json:"total,omitempty"`
 	// The response ignores everything recorded after this time.
 	KnownAt *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=known_at,json=knownAt,proto3" json:"known_at,omitempty"`
@@ -546,14 +425,11 @@ func (x *ListRoleLedgerResponse) GetReceivedLeftOut() uint32 {
 	return 0
 }
 
-// LedgerRow is one aggregate.
+// LedgerRow counts the roles in one department's decisions.
 type LedgerRow struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Identifies the aggregate: workspace, workspace/initiative, workspace/session, workspace/decision or
-	// workspace/2026-Q1.
+	// Id of the workspace.
 	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	// Only at LEDGER_LEVEL_DECISION: the role.
-	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
 	// The highest role.
 	Best string `protobuf:"bytes,3,opt,name=best,proto3" json:"best,omitempty"`
 	// The lowest role.
@@ -566,16 +442,12 @@ type LedgerRow struct {
 	Excluded map[string]uint32 `protobuf:"bytes,7,rep,name=excluded,proto3" json:"excluded,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Number of included decisions by the reason for their role.
 	Reasons map[string]uint32 `protobuf:"bytes,8,rep,name=reasons,proto3" json:"reasons,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	// Only with with_decisions: the decisions, as workspace/id.
-	Decisions []string `protobuf:"bytes,9,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	// Share of each role among the included ones, in the order decisive, consultative, none, other.
 	Shares []*LedgerShare `protobuf:"bytes,11,rep,name=shares,proto3" json:"shares,omitempty"`
 	// Latest decision with the highest role, as workspace/id.
 	BestDecision string `protobuf:"bytes,12,opt,name=best_decision,json=bestDecision,proto3" json:"best_decision,omitempty"`
 	// Latest decision with the lowest role, as workspace/id.
 	WorstDecision string `protobuf:"bytes,13,opt,name=worst_decision,json=worstDecision,proto3" json:"worst_decision,omitempty"`
-	// Only with with_roles: the decision with all roles.
-	Roles *DecisionRoles `protobuf:"bytes,14,opt,name=roles,proto3" json:"roles,omitempty"`
 	// Number of decisions excluded because the record does not say who took part.
 	Missing       uint32 `protobuf:"varint,16,opt,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -615,13 +487,6 @@ func (*LedgerRow) Descriptor() ([]byte, []int) {
 func (x *LedgerRow) GetKey() string {
 	if x != nil {
 		return x.Key
-	}
-	return ""
-}
-
-func (x *LedgerRow) GetRole() string {
-	if x != nil {
-		return x.Role
 	}
 	return ""
 }
@@ -668,13 +533,6 @@ func (x *LedgerRow) GetReasons() map[string]uint32 {
 	return nil
 }
 
-func (x *LedgerRow) GetDecisions() []string {
-	if x != nil {
-		return x.Decisions
-	}
-	return nil
-}
-
 func (x *LedgerRow) GetShares() []*LedgerShare {
 	if x != nil {
 		return x.Shares
@@ -694,13 +552,6 @@ func (x *LedgerRow) GetWorstDecision() string {
 		return x.WorstDecision
 	}
 	return ""
-}
-
-func (x *LedgerRow) GetRoles() *DecisionRoles {
-	if x != nil {
-		return x.Roles
-	}
-	return nil
 }
 
 func (x *LedgerRow) GetMissing() uint32 {
@@ -3092,7 +2943,7 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12\x13\n" +
 	"\x04only\x18\xaf\x01 \x03(\tR\x04only\x12$\n" +
 	"\rfor_outsiders\x18\xc0\a \x01(\bR\fforOutsiders\x12(\n" +
-	"\x0ffor_publication\x18\xc2\r \x01(\bR\x0eforPublicationJ\x04\bd\x10eJ\x06\b\x82\x01\x10\x83\x01J\x06\b\xca\x04\x10\xcb\x04J\x06\b\xd2\x06\x10\xd3\x06J\x06\b\xe6\x06\x10\xe7\x06R\rlatest_labelsR\vdays_in_utcR\x14before_fifth_versionR\rearlier_rolesR\x0ebefore_matters\"\xb3\x04\n" +
+	"\x0ffor_publication\x18\xc2\r \x01(\bR\x0eforPublicationJ\x04\bd\x10eJ\x06\b\x82\x01\x10\x83\x01J\x06\b\xca\x04\x10\xcb\x04J\x06\b\xd2\x06\x10\xd3\x06J\x06\b\xe6\x06\x10\xe7\x06R\rlatest_labelsR\vdays_in_utcR\x14before_fifth_versionR\rearlier_rolesR\x0ebefore_matters\"\xad\x03\n" +
 	"\x15ListRoleLedgerRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3103,15 +2954,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x05scope\x18\x05 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12)\n" +
 	"\x04area\x18\x06 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12,\n" +
 	"\x05stage\x18\a \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
-	"\x04kind\x18\b \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\x120\n" +
-	"\x05level\x18\t \x01(\x0e2\x1a.tavolo.api.v1.LedgerLevelR\x05level\x12%\n" +
-	"\x0ewith_decisions\x18\f \x01(\bR\rwithDecisions\x12\x14\n" +
-	"\x05limit\x18\r \x01(\rR\x05limit\x12\x12\n" +
-	"\x04skip\x18\x0e \x01(\rR\x04skip\x12\x1d\n" +
-	"\n" +
-	"with_roles\x18\x0f \x01(\bR\twithRoles\x12\x12\n" +
-	"\x04role\x18\x10 \x01(\tR\x04roleJ\x04\b\n" +
-	"\x10\vJ\x04\b\v\x10\fR\tpartitionR\x05least\"\x86\x03\n" +
+	"\x04kind\x18\b \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kindJ\x04\b\t\x10\x11R\x05levelR\tpartitionR\x05leastR\x0ewith_decisionsR\x05limitR\x04skipR\n" +
+	"with_rolesR\x04role\"\x86\x03\n" +
 	"\x16ListRoleLedgerResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12\x10\n" +
@@ -3122,21 +2966,18 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\bknown_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12=\n" +
 	"\breceived\x18\t \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\breceived\x12*\n" +
 	"\x11received_left_out\x18\n" +
-	" \x01(\rR\x0freceivedLeftOutJ\x04\b\x04\x10\x05R\tpartition\"\xae\x06\n" +
+	" \x01(\rR\x0freceivedLeftOutJ\x04\b\x04\x10\x05R\tpartition\"\xf2\x05\n" +
 	"\tLedgerRow\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x12\n" +
-	"\x04role\x18\x02 \x01(\tR\x04role\x12\x12\n" +
 	"\x04best\x18\x03 \x01(\tR\x04best\x12\x14\n" +
 	"\x05worst\x18\x04 \x01(\tR\x05worst\x12\x1a\n" +
 	"\bincluded\x18\x05 \x01(\rR\bincluded\x12N\n" +
 	"\fdistribution\x18\x06 \x03(\v2*.tavolo.api.v1.LedgerRow.DistributionEntryR\fdistribution\x12B\n" +
 	"\bexcluded\x18\a \x03(\v2&.tavolo.api.v1.LedgerRow.ExcludedEntryR\bexcluded\x12?\n" +
-	"\areasons\x18\b \x03(\v2%.tavolo.api.v1.LedgerRow.ReasonsEntryR\areasons\x12\x1c\n" +
-	"\tdecisions\x18\t \x03(\tR\tdecisions\x122\n" +
+	"\areasons\x18\b \x03(\v2%.tavolo.api.v1.LedgerRow.ReasonsEntryR\areasons\x122\n" +
 	"\x06shares\x18\v \x03(\v2\x1a.tavolo.api.v1.LedgerShareR\x06shares\x12#\n" +
 	"\rbest_decision\x18\f \x01(\tR\fbestDecision\x12%\n" +
-	"\x0eworst_decision\x18\r \x01(\tR\rworstDecision\x122\n" +
-	"\x05roles\x18\x0e \x01(\v2\x1c.tavolo.api.v1.DecisionRolesR\x05roles\x12\x18\n" +
+	"\x0eworst_decision\x18\r \x01(\tR\rworstDecision\x12\x18\n" +
 	"\amissing\x18\x10 \x01(\rR\amissing\x1a?\n" +
 	"\x11DistributionEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
@@ -3146,8 +2987,9 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\x1a:\n" +
 	"\fReasonsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\b\n" +
-	"\x10\vJ\x04\b\x0f\x10\x10J\x04\b\x11\x10\x12J\x04\b\x12\x10\x13R\atoo_fewR\bfrequentR\x06lowestR\ahighest\"\xc6\x01\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\t\x10\n" +
+	"J\x04\b\n" +
+	"\x10\vJ\x04\b\x0e\x10\x0fJ\x04\b\x0f\x10\x10J\x04\b\x11\x10\x12J\x04\b\x12\x10\x13R\x04roleR\tdecisionsR\x05rolesR\atoo_fewR\bfrequentR\x06lowestR\ahighest\"\xc6\x01\n" +
 	"\vLedgerShare\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\tR\x04role\x12/\n" +
 	"\x05share\x18\x02 \x01(\v2\x19.tavolo.api.v1.TableShareR\x05share\x128\n" +
@@ -3365,14 +3207,7 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\binterval\x18\x02 \x01(\v2\x1c.tavolo.api.v1.TableIntervalR\binterval\x12\"\n" +
 	"\rcan_be_chance\x18\x03 \x01(\bR\vcanBeChance\x12/\n" +
 	"\x05first\x18\x04 \x01(\v2\x19.tavolo.api.v1.TableShareR\x05first\x121\n" +
-	"\x06second\x18\x05 \x01(\v2\x19.tavolo.api.v1.TableShareR\x06second*\x88\x02\n" +
-	"\vLedgerLevel\x12\x1c\n" +
-	"\x18LEDGER_LEVEL_UNSPECIFIED\x10\x00\x12\x19\n" +
-	"\x15LEDGER_LEVEL_DECISION\x10\x01\x12\x18\n" +
-	"\x14LEDGER_LEVEL_SESSION\x10\x02\x12\x1b\n" +
-	"\x17LEDGER_LEVEL_INITIATIVE\x10\x03\x12\x1a\n" +
-	"\x16LEDGER_LEVEL_WORKSPACE\x10\x04\x12\x18\n" +
-	"\x14LEDGER_LEVEL_QUARTER\x10\b\"\x04\b\x05\x10\x05\"\x04\b\x06\x10\x06\"\x04\b\a\x10\a*\x13LEDGER_LEVEL_REGION*\x17LEDGER_LEVEL_MACRO_AREA*\x13LEDGER_LEVEL_NATION2\xdd\x04\n" +
+	"\x06second\x18\x05 \x01(\v2\x19.tavolo.api.v1.TableShareR\x06second2\xdd\x04\n" +
 	"\x0fEvidenceService\x12h\n" +
 	"\x0eListRoleLedger\x12$.tavolo.api.v1.ListRoleLedgerRequest\x1a%.tavolo.api.v1.ListRoleLedgerResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Y\n" +
 	"\tGetTable3\x12\x1f.tavolo.api.v1.GetTable3Request\x1a .tavolo.api.v1.GetTable3Response\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12b\n" +
@@ -3395,155 +3230,150 @@ func file_tavolo_api_v1_evidence_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_evidence_proto_rawDescData
 }
 
-var file_tavolo_api_v1_evidence_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_tavolo_api_v1_evidence_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
 var file_tavolo_api_v1_evidence_proto_goTypes = []any{
-	(LedgerLevel)(0),               // 0: tavolo.api.v1.LedgerLevel
-	(*EvidencePeriod)(nil),         // 1: tavolo.api.v1.EvidencePeriod
-	(*ListRoleLedgerRequest)(nil),  // 2: tavolo.api.v1.ListRoleLedgerRequest
-	(*ListRoleLedgerResponse)(nil), // 3: tavolo.api.v1.ListRoleLedgerResponse
-	(*LedgerRow)(nil),              // 4: tavolo.api.v1.LedgerRow
-	(*LedgerShare)(nil),            // 5: tavolo.api.v1.LedgerShare
-	(*GetTable3Request)(nil),       // 6: tavolo.api.v1.GetTable3Request
-	(*GetTable3Response)(nil),      // 7: tavolo.api.v1.GetTable3Response
-	(*ReceivedDepartment)(nil),     // 8: tavolo.api.v1.ReceivedDepartment
-	(*Table3Row)(nil),              // 9: tavolo.api.v1.Table3Row
-	(*TableShare)(nil),             // 10: tavolo.api.v1.TableShare
-	(*TableInterval)(nil),          // 11: tavolo.api.v1.TableInterval
-	(*ListFindingsRequest)(nil),    // 12: tavolo.api.v1.ListFindingsRequest
-	(*ListFindingsResponse)(nil),   // 13: tavolo.api.v1.ListFindingsResponse
-	(*FindingCount)(nil),           // 14: tavolo.api.v1.FindingCount
-	(*FindingView)(nil),            // 15: tavolo.api.v1.FindingView
-	(*Replacement)(nil),            // 16: tavolo.api.v1.Replacement
-	(*RoleChange)(nil),             // 17: tavolo.api.v1.RoleChange
-	(*BallotSpan)(nil),             // 18: tavolo.api.v1.BallotSpan
-	(*GetSignalsRequest)(nil),      // 19: tavolo.api.v1.GetSignalsRequest
-	(*GetSignalsResponse)(nil),     // 20: tavolo.api.v1.GetSignalsResponse
-	(*SignalView)(nil),             // 21: tavolo.api.v1.SignalView
-	(*ListRevisionsRequest)(nil),   // 22: tavolo.api.v1.ListRevisionsRequest
-	(*ListRevisionsResponse)(nil),  // 23: tavolo.api.v1.ListRevisionsResponse
-	(*RevisionView)(nil),           // 24: tavolo.api.v1.RevisionView
-	(*KnownDecision)(nil),          // 25: tavolo.api.v1.KnownDecision
-	(*ListEventsRequest)(nil),      // 26: tavolo.api.v1.ListEventsRequest
-	(*ListEventsResponse)(nil),     // 27: tavolo.api.v1.ListEventsResponse
-	(*EventView)(nil),              // 28: tavolo.api.v1.EventView
-	(*ShareDifference)(nil),        // 29: tavolo.api.v1.ShareDifference
-	nil,                            // 30: tavolo.api.v1.LedgerRow.DistributionEntry
-	nil,                            // 31: tavolo.api.v1.LedgerRow.ExcludedEntry
-	nil,                            // 32: tavolo.api.v1.LedgerRow.ReasonsEntry
-	nil,                            // 33: tavolo.api.v1.FindingView.QuestionsEntry
-	(*timestamppb.Timestamp)(nil),  // 34: google.protobuf.Timestamp
-	(Origin)(0),                    // 35: tavolo.api.v1.Origin
-	(v1.Scope)(0),                  // 36: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 37: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 38: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),            // 39: tavolo.event.v1.SessionKind
-	(*DecisionRoles)(nil),          // 40: tavolo.api.v1.DecisionRoles
-	(*v1.OutcomeChange)(nil),       // 41: tavolo.event.v1.OutcomeChange
-	(v1.Capacity)(0),               // 42: tavolo.event.v1.Capacity
-	(*Proof)(nil),                  // 43: tavolo.api.v1.Proof
-	(v1.Outcome)(0),                // 44: tavolo.event.v1.Outcome
-	(v1.ActKind)(0),                // 45: tavolo.event.v1.ActKind
+	(*EvidencePeriod)(nil),         // 0: tavolo.api.v1.EvidencePeriod
+	(*ListRoleLedgerRequest)(nil),  // 1: tavolo.api.v1.ListRoleLedgerRequest
+	(*ListRoleLedgerResponse)(nil), // 2: tavolo.api.v1.ListRoleLedgerResponse
+	(*LedgerRow)(nil),              // 3: tavolo.api.v1.LedgerRow
+	(*LedgerShare)(nil),            // 4: tavolo.api.v1.LedgerShare
+	(*GetTable3Request)(nil),       // 5: tavolo.api.v1.GetTable3Request
+	(*GetTable3Response)(nil),      // 6: tavolo.api.v1.GetTable3Response
+	(*ReceivedDepartment)(nil),     // 7: tavolo.api.v1.ReceivedDepartment
+	(*Table3Row)(nil),              // 8: tavolo.api.v1.Table3Row
+	(*TableShare)(nil),             // 9: tavolo.api.v1.TableShare
+	(*TableInterval)(nil),          // 10: tavolo.api.v1.TableInterval
+	(*ListFindingsRequest)(nil),    // 11: tavolo.api.v1.ListFindingsRequest
+	(*ListFindingsResponse)(nil),   // 12: tavolo.api.v1.ListFindingsResponse
+	(*FindingCount)(nil),           // 13: tavolo.api.v1.FindingCount
+	(*FindingView)(nil),            // 14: tavolo.api.v1.FindingView
+	(*Replacement)(nil),            // 15: tavolo.api.v1.Replacement
+	(*RoleChange)(nil),             // 16: tavolo.api.v1.RoleChange
+	(*BallotSpan)(nil),             // 17: tavolo.api.v1.BallotSpan
+	(*GetSignalsRequest)(nil),      // 18: tavolo.api.v1.GetSignalsRequest
+	(*GetSignalsResponse)(nil),     // 19: tavolo.api.v1.GetSignalsResponse
+	(*SignalView)(nil),             // 20: tavolo.api.v1.SignalView
+	(*ListRevisionsRequest)(nil),   // 21: tavolo.api.v1.ListRevisionsRequest
+	(*ListRevisionsResponse)(nil),  // 22: tavolo.api.v1.ListRevisionsResponse
+	(*RevisionView)(nil),           // 23: tavolo.api.v1.RevisionView
+	(*KnownDecision)(nil),          // 24: tavolo.api.v1.KnownDecision
+	(*ListEventsRequest)(nil),      // 25: tavolo.api.v1.ListEventsRequest
+	(*ListEventsResponse)(nil),     // 26: tavolo.api.v1.ListEventsResponse
+	(*EventView)(nil),              // 27: tavolo.api.v1.EventView
+	(*ShareDifference)(nil),        // 28: tavolo.api.v1.ShareDifference
+	nil,                            // 29: tavolo.api.v1.LedgerRow.DistributionEntry
+	nil,                            // 30: tavolo.api.v1.LedgerRow.ExcludedEntry
+	nil,                            // 31: tavolo.api.v1.LedgerRow.ReasonsEntry
+	nil,                            // 32: tavolo.api.v1.FindingView.QuestionsEntry
+	(*timestamppb.Timestamp)(nil),  // 33: google.protobuf.Timestamp
+	(Origin)(0),                    // 34: tavolo.api.v1.Origin
+	(v1.Scope)(0),                  // 35: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 36: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 37: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),            // 38: tavolo.event.v1.SessionKind
+	(*v1.OutcomeChange)(nil),       // 39: tavolo.event.v1.OutcomeChange
+	(v1.Capacity)(0),               // 40: tavolo.event.v1.Capacity
+	(*Proof)(nil),                  // 41: tavolo.api.v1.Proof
+	(v1.Outcome)(0),                // 42: tavolo.event.v1.Outcome
+	(v1.ActKind)(0),                // 43: tavolo.event.v1.ActKind
 }
 var file_tavolo_api_v1_evidence_proto_depIdxs = []int32{
-	34, // 0: tavolo.api.v1.EvidencePeriod.from:type_name -> google.protobuf.Timestamp
-	34, // 1: tavolo.api.v1.EvidencePeriod.to:type_name -> google.protobuf.Timestamp
-	34, // 2: tavolo.api.v1.EvidencePeriod.as_of:type_name -> google.protobuf.Timestamp
-	34, // 3: tavolo.api.v1.EvidencePeriod.known_at:type_name -> google.protobuf.Timestamp
-	35, // 4: tavolo.api.v1.EvidencePeriod.origin:type_name -> tavolo.api.v1.Origin
-	1,  // 5: tavolo.api.v1.ListRoleLedgerRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	36, // 6: tavolo.api.v1.ListRoleLedgerRequest.scope:type_name -> tavolo.event.v1.Scope
-	37, // 7: tavolo.api.v1.ListRoleLedgerRequest.area:type_name -> tavolo.event.v1.Area
-	38, // 8: tavolo.api.v1.ListRoleLedgerRequest.stage:type_name -> tavolo.event.v1.Stage
-	39, // 9: tavolo.api.v1.ListRoleLedgerRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	0,  // 10: tavolo.api.v1.ListRoleLedgerRequest.level:type_name -> tavolo.api.v1.LedgerLevel
-	34, // 11: tavolo.api.v1.ListRoleLedgerResponse.as_of:type_name -> google.protobuf.Timestamp
-	4,  // 12: tavolo.api.v1.ListRoleLedgerResponse.rows:type_name -> tavolo.api.v1.LedgerRow
-	34, // 13: tavolo.api.v1.ListRoleLedgerResponse.known_at:type_name -> google.protobuf.Timestamp
-	8,  // 14: tavolo.api.v1.ListRoleLedgerResponse.received:type_name -> tavolo.api.v1.ReceivedDepartment
-	30, // 15: tavolo.api.v1.LedgerRow.distribution:type_name -> tavolo.api.v1.LedgerRow.DistributionEntry
-	31, // 16: tavolo.api.v1.LedgerRow.excluded:type_name -> tavolo.api.v1.LedgerRow.ExcludedEntry
-	32, // 17: tavolo.api.v1.LedgerRow.reasons:type_name -> tavolo.api.v1.LedgerRow.ReasonsEntry
-	5,  // 18: tavolo.api.v1.LedgerRow.shares:type_name -> tavolo.api.v1.LedgerShare
-	40, // 19: tavolo.api.v1.LedgerRow.roles:type_name -> tavolo.api.v1.DecisionRoles
-	10, // 20: tavolo.api.v1.LedgerShare.share:type_name -> tavolo.api.v1.TableShare
-	11, // 21: tavolo.api.v1.LedgerShare.interval:type_name -> tavolo.api.v1.TableInterval
-	11, // 22: tavolo.api.v1.LedgerShare.possible:type_name -> tavolo.api.v1.TableInterval
-	1,  // 23: tavolo.api.v1.GetTable3Request.period:type_name -> tavolo.api.v1.EvidencePeriod
-	34, // 24: tavolo.api.v1.GetTable3Response.as_of:type_name -> google.protobuf.Timestamp
-	9,  // 25: tavolo.api.v1.GetTable3Response.rows:type_name -> tavolo.api.v1.Table3Row
-	34, // 26: tavolo.api.v1.GetTable3Response.known_at:type_name -> google.protobuf.Timestamp
-	8,  // 27: tavolo.api.v1.GetTable3Response.received:type_name -> tavolo.api.v1.ReceivedDepartment
-	34, // 28: tavolo.api.v1.ReceivedDepartment.as_of:type_name -> google.protobuf.Timestamp
-	10, // 29: tavolo.api.v1.Table3Row.evidenced:type_name -> tavolo.api.v1.TableShare
-	10, // 30: tavolo.api.v1.Table3Row.declared:type_name -> tavolo.api.v1.TableShare
-	10, // 31: tavolo.api.v1.Table3Row.published:type_name -> tavolo.api.v1.TableShare
-	11, // 32: tavolo.api.v1.Table3Row.sampled:type_name -> tavolo.api.v1.TableInterval
-	11, // 33: tavolo.api.v1.Table3Row.finite:type_name -> tavolo.api.v1.TableInterval
-	11, // 34: tavolo.api.v1.Table3Row.worst_case:type_name -> tavolo.api.v1.TableInterval
-	11, // 35: tavolo.api.v1.Table3Row.possible:type_name -> tavolo.api.v1.TableInterval
-	29, // 36: tavolo.api.v1.Table3Row.difference:type_name -> tavolo.api.v1.ShareDifference
-	1,  // 37: tavolo.api.v1.ListFindingsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	36, // 38: tavolo.api.v1.ListFindingsRequest.scope:type_name -> tavolo.event.v1.Scope
-	37, // 39: tavolo.api.v1.ListFindingsRequest.area:type_name -> tavolo.event.v1.Area
-	38, // 40: tavolo.api.v1.ListFindingsRequest.stage:type_name -> tavolo.event.v1.Stage
-	39, // 41: tavolo.api.v1.ListFindingsRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	34, // 42: tavolo.api.v1.ListFindingsResponse.as_of:type_name -> google.protobuf.Timestamp
-	15, // 43: tavolo.api.v1.ListFindingsResponse.findings:type_name -> tavolo.api.v1.FindingView
-	34, // 44: tavolo.api.v1.ListFindingsResponse.known_at:type_name -> google.protobuf.Timestamp
-	14, // 45: tavolo.api.v1.ListFindingsResponse.counts:type_name -> tavolo.api.v1.FindingCount
-	34, // 46: tavolo.api.v1.FindingView.at:type_name -> google.protobuf.Timestamp
-	16, // 47: tavolo.api.v1.FindingView.replacement:type_name -> tavolo.api.v1.Replacement
-	36, // 48: tavolo.api.v1.FindingView.scope_before:type_name -> tavolo.event.v1.Scope
-	36, // 49: tavolo.api.v1.FindingView.scope_after:type_name -> tavolo.event.v1.Scope
-	33, // 50: tavolo.api.v1.FindingView.questions:type_name -> tavolo.api.v1.FindingView.QuestionsEntry
-	41, // 51: tavolo.api.v1.FindingView.changes:type_name -> tavolo.event.v1.OutcomeChange
-	34, // 52: tavolo.api.v1.Replacement.recorded_at:type_name -> google.protobuf.Timestamp
-	42, // 53: tavolo.api.v1.Replacement.capacity:type_name -> tavolo.event.v1.Capacity
-	17, // 54: tavolo.api.v1.Replacement.roles:type_name -> tavolo.api.v1.RoleChange
-	34, // 55: tavolo.api.v1.BallotSpan.from:type_name -> google.protobuf.Timestamp
-	34, // 56: tavolo.api.v1.BallotSpan.to:type_name -> google.protobuf.Timestamp
-	10, // 57: tavolo.api.v1.BallotSpan.share:type_name -> tavolo.api.v1.TableShare
-	34, // 58: tavolo.api.v1.GetSignalsResponse.as_of:type_name -> google.protobuf.Timestamp
-	21, // 59: tavolo.api.v1.GetSignalsResponse.signals:type_name -> tavolo.api.v1.SignalView
-	34, // 60: tavolo.api.v1.ListRevisionsRequest.since:type_name -> google.protobuf.Timestamp
-	1,  // 61: tavolo.api.v1.ListRevisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	34, // 62: tavolo.api.v1.ListRevisionsResponse.as_of:type_name -> google.protobuf.Timestamp
-	34, // 63: tavolo.api.v1.ListRevisionsResponse.since:type_name -> google.protobuf.Timestamp
-	34, // 64: tavolo.api.v1.ListRevisionsResponse.known_at:type_name -> google.protobuf.Timestamp
-	24, // 65: tavolo.api.v1.ListRevisionsResponse.revisions:type_name -> tavolo.api.v1.RevisionView
-	25, // 66: tavolo.api.v1.RevisionView.before:type_name -> tavolo.api.v1.KnownDecision
-	25, // 67: tavolo.api.v1.RevisionView.after:type_name -> tavolo.api.v1.KnownDecision
-	43, // 68: tavolo.api.v1.RevisionView.causes:type_name -> tavolo.api.v1.Proof
-	34, // 69: tavolo.api.v1.KnownDecision.closed_at:type_name -> google.protobuf.Timestamp
-	44, // 70: tavolo.api.v1.KnownDecision.outcome:type_name -> tavolo.event.v1.Outcome
-	1,  // 71: tavolo.api.v1.ListEventsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	34, // 72: tavolo.api.v1.ListEventsResponse.as_of:type_name -> google.protobuf.Timestamp
-	34, // 73: tavolo.api.v1.ListEventsResponse.known_at:type_name -> google.protobuf.Timestamp
-	28, // 74: tavolo.api.v1.ListEventsResponse.events:type_name -> tavolo.api.v1.EventView
-	45, // 75: tavolo.api.v1.EventView.act:type_name -> tavolo.event.v1.ActKind
-	34, // 76: tavolo.api.v1.EventView.occurred_at:type_name -> google.protobuf.Timestamp
-	34, // 77: tavolo.api.v1.EventView.recorded_at:type_name -> google.protobuf.Timestamp
-	11, // 78: tavolo.api.v1.ShareDifference.interval:type_name -> tavolo.api.v1.TableInterval
-	10, // 79: tavolo.api.v1.ShareDifference.first:type_name -> tavolo.api.v1.TableShare
-	10, // 80: tavolo.api.v1.ShareDifference.second:type_name -> tavolo.api.v1.TableShare
-	2,  // 81: tavolo.api.v1.EvidenceService.ListRoleLedger:input_type -> tavolo.api.v1.ListRoleLedgerRequest
-	6,  // 82: tavolo.api.v1.EvidenceService.GetTable3:input_type -> tavolo.api.v1.GetTable3Request
-	12, // 83: tavolo.api.v1.EvidenceService.ListFindings:input_type -> tavolo.api.v1.ListFindingsRequest
-	22, // 84: tavolo.api.v1.EvidenceService.ListRevisions:input_type -> tavolo.api.v1.ListRevisionsRequest
-	26, // 85: tavolo.api.v1.EvidenceService.ListEvents:input_type -> tavolo.api.v1.ListEventsRequest
-	19, // 86: tavolo.api.v1.EvidenceService.GetSignals:input_type -> tavolo.api.v1.GetSignalsRequest
-	3,  // 87: tavolo.api.v1.EvidenceService.ListRoleLedger:output_type -> tavolo.api.v1.ListRoleLedgerResponse
-	7,  // 88: tavolo.api.v1.EvidenceService.GetTable3:output_type -> tavolo.api.v1.GetTable3Response
-	13, // 89: tavolo.api.v1.EvidenceService.ListFindings:output_type -> tavolo.api.v1.ListFindingsResponse
-	23, // 90: tavolo.api.v1.EvidenceService.ListRevisions:output_type -> tavolo.api.v1.ListRevisionsResponse
-	27, // 91: tavolo.api.v1.EvidenceService.ListEvents:output_type -> tavolo.api.v1.ListEventsResponse
-	20, // 92: tavolo.api.v1.EvidenceService.GetSignals:output_type -> tavolo.api.v1.GetSignalsResponse
-	87, // [87:93] is the sub-list for method output_type
-	81, // [81:87] is the sub-list for method input_type
-	81, // [81:81] is the sub-list for extension type_name
-	81, // [81:81] is the sub-list for extension extendee
-	0,  // [0:81] is the sub-list for field type_name
+	33, // 0: tavolo.api.v1.EvidencePeriod.from:type_name -> google.protobuf.Timestamp
+	33, // 1: tavolo.api.v1.EvidencePeriod.to:type_name -> google.protobuf.Timestamp
+	33, // 2: tavolo.api.v1.EvidencePeriod.as_of:type_name -> google.protobuf.Timestamp
+	33, // 3: tavolo.api.v1.EvidencePeriod.known_at:type_name -> google.protobuf.Timestamp
+	34, // 4: tavolo.api.v1.EvidencePeriod.origin:type_name -> tavolo.api.v1.Origin
+	0,  // 5: tavolo.api.v1.ListRoleLedgerRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	35, // 6: tavolo.api.v1.ListRoleLedgerRequest.scope:type_name -> tavolo.event.v1.Scope
+	36, // 7: tavolo.api.v1.ListRoleLedgerRequest.area:type_name -> tavolo.event.v1.Area
+	37, // 8: tavolo.api.v1.ListRoleLedgerRequest.stage:type_name -> tavolo.event.v1.Stage
+	38, // 9: tavolo.api.v1.ListRoleLedgerRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	33, // 10: tavolo.api.v1.ListRoleLedgerResponse.as_of:type_name -> google.protobuf.Timestamp
+	3,  // 11: tavolo.api.v1.ListRoleLedgerResponse.rows:type_name -> tavolo.api.v1.LedgerRow
+	33, // 12: tavolo.api.v1.ListRoleLedgerResponse.known_at:type_name -> google.protobuf.Timestamp
+	7,  // 13: tavolo.api.v1.ListRoleLedgerResponse.received:type_name -> tavolo.api.v1.ReceivedDepartment
+	29, // 14: tavolo.api.v1.LedgerRow.distribution:type_name -> tavolo.api.v1.LedgerRow.DistributionEntry
+	30, // 15: tavolo.api.v1.LedgerRow.excluded:type_name -> tavolo.api.v1.LedgerRow.ExcludedEntry
+	31, // 16: tavolo.api.v1.LedgerRow.reasons:type_name -> tavolo.api.v1.LedgerRow.ReasonsEntry
+	4,  // 17: tavolo.api.v1.LedgerRow.shares:type_name -> tavolo.api.v1.LedgerShare
+	9,  // 18: tavolo.api.v1.LedgerShare.share:type_name -> tavolo.api.v1.TableShare
+	10, // 19: tavolo.api.v1.LedgerShare.interval:type_name -> tavolo.api.v1.TableInterval
+	10, // 20: tavolo.api.v1.LedgerShare.possible:type_name -> tavolo.api.v1.TableInterval
+	0,  // 21: tavolo.api.v1.GetTable3Request.period:type_name -> tavolo.api.v1.EvidencePeriod
+	33, // 22: tavolo.api.v1.GetTable3Response.as_of:type_name -> google.protobuf.Timestamp
+	8,  // 23: tavolo.api.v1.GetTable3Response.rows:type_name -> tavolo.api.v1.Table3Row
+	33, // 24: tavolo.api.v1.GetTable3Response.known_at:type_name -> google.protobuf.Timestamp
+	7,  // 25: tavolo.api.v1.GetTable3Response.received:type_name -> tavolo.api.v1.ReceivedDepartment
+	33, // 26: tavolo.api.v1.ReceivedDepartment.as_of:type_name -> google.protobuf.Timestamp
+	9,  // 27: tavolo.api.v1.Table3Row.evidenced:type_name -> tavolo.api.v1.TableShare
+	9,  // 28: tavolo.api.v1.Table3Row.declared:type_name -> tavolo.api.v1.TableShare
+	9,  // 29: tavolo.api.v1.Table3Row.published:type_name -> tavolo.api.v1.TableShare
+	10, // 30: tavolo.api.v1.Table3Row.sampled:type_name -> tavolo.api.v1.TableInterval
+	10, // 31: tavolo.api.v1.Table3Row.finite:type_name -> tavolo.api.v1.TableInterval
+	10, // 32: tavolo.api.v1.Table3Row.worst_case:type_name -> tavolo.api.v1.TableInterval
+	10, // 33: tavolo.api.v1.Table3Row.possible:type_name -> tavolo.api.v1.TableInterval
+	28, // 34: tavolo.api.v1.Table3Row.difference:type_name -> tavolo.api.v1.ShareDifference
+	0,  // 35: tavolo.api.v1.ListFindingsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	35, // 36: tavolo.api.v1.ListFindingsRequest.scope:type_name -> tavolo.event.v1.Scope
+	36, // 37: tavolo.api.v1.ListFindingsRequest.area:type_name -> tavolo.event.v1.Area
+	37, // 38: tavolo.api.v1.ListFindingsRequest.stage:type_name -> tavolo.event.v1.Stage
+	38, // 39: tavolo.api.v1.ListFindingsRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	33, // 40: tavolo.api.v1.ListFindingsResponse.as_of:type_name -> google.protobuf.Timestamp
+	14, // 41: tavolo.api.v1.ListFindingsResponse.findings:type_name -> tavolo.api.v1.FindingView
+	33, // 42: tavolo.api.v1.ListFindingsResponse.known_at:type_name -> google.protobuf.Timestamp
+	13, // 43: tavolo.api.v1.ListFindingsResponse.counts:type_name -> tavolo.api.v1.FindingCount
+	33, // 44: tavolo.api.v1.FindingView.at:type_name -> google.protobuf.Timestamp
+	15, // 45: tavolo.api.v1.FindingView.replacement:type_name -> tavolo.api.v1.Replacement
+	35, // 46: tavolo.api.v1.FindingView.scope_before:type_name -> tavolo.event.v1.Scope
+	35, // 47: tavolo.api.v1.FindingView.scope_after:type_name -> tavolo.event.v1.Scope
+	32, // 48: tavolo.api.v1.FindingView.questions:type_name -> tavolo.api.v1.FindingView.QuestionsEntry
+	39, // 49: tavolo.api.v1.FindingView.changes:type_name -> tavolo.event.v1.OutcomeChange
+	33, // 50: tavolo.api.v1.Replacement.recorded_at:type_name -> google.protobuf.Timestamp
+	40, // 51: tavolo.api.v1.Replacement.capacity:type_name -> tavolo.event.v1.Capacity
+	16, // 52: tavolo.api.v1.Replacement.roles:type_name -> tavolo.api.v1.RoleChange
+	33, // 53: tavolo.api.v1.BallotSpan.from:type_name -> google.protobuf.Timestamp
+	33, // 54: tavolo.api.v1.BallotSpan.to:type_name -> google.protobuf.Timestamp
+	9,  // 55: tavolo.api.v1.BallotSpan.share:type_name -> tavolo.api.v1.TableShare
+	33, // 56: tavolo.api.v1.GetSignalsResponse.as_of:type_name -> google.protobuf.Timestamp
+	20, // 57: tavolo.api.v1.GetSignalsResponse.signals:type_name -> tavolo.api.v1.SignalView
+	33, // 58: tavolo.api.v1.ListRevisionsRequest.since:type_name -> google.protobuf.Timestamp
+	0,  // 59: tavolo.api.v1.ListRevisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	33, // 60: tavolo.api.v1.ListRevisionsResponse.as_of:type_name -> google.protobuf.Timestamp
+	33, // 61: tavolo.api.v1.ListRevisionsResponse.since:type_name -> google.protobuf.Timestamp
+	33, // 62: tavolo.api.v1.ListRevisionsResponse.known_at:type_name -> google.protobuf.Timestamp
+	23, // 63: tavolo.api.v1.ListRevisionsResponse.revisions:type_name -> tavolo.api.v1.RevisionView
+	24, // 64: tavolo.api.v1.RevisionView.before:type_name -> tavolo.api.v1.KnownDecision
+	24, // 65: tavolo.api.v1.RevisionView.after:type_name -> tavolo.api.v1.KnownDecision
+	41, // 66: tavolo.api.v1.RevisionView.causes:type_name -> tavolo.api.v1.Proof
+	33, // 67: tavolo.api.v1.KnownDecision.closed_at:type_name -> google.protobuf.Timestamp
+	42, // 68: tavolo.api.v1.KnownDecision.outcome:type_name -> tavolo.event.v1.Outcome
+	0,  // 69: tavolo.api.v1.ListEventsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	33, // 70: tavolo.api.v1.ListEventsResponse.as_of:type_name -> google.protobuf.Timestamp
+	33, // 71: tavolo.api.v1.ListEventsResponse.known_at:type_name -> google.protobuf.Timestamp
+	27, // 72: tavolo.api.v1.ListEventsResponse.events:type_name -> tavolo.api.v1.EventView
+	43, // 73: tavolo.api.v1.EventView.act:type_name -> tavolo.event.v1.ActKind
+	33, // 74: tavolo.api.v1.EventView.occurred_at:type_name -> google.protobuf.Timestamp
+	33, // 75: tavolo.api.v1.EventView.recorded_at:type_name -> google.protobuf.Timestamp
+	10, // 76: tavolo.api.v1.ShareDifference.interval:type_name -> tavolo.api.v1.TableInterval
+	9,  // 77: tavolo.api.v1.ShareDifference.first:type_name -> tavolo.api.v1.TableShare
+	9,  // 78: tavolo.api.v1.ShareDifference.second:type_name -> tavolo.api.v1.TableShare
+	1,  // 79: tavolo.api.v1.EvidenceService.ListRoleLedger:input_type -> tavolo.api.v1.ListRoleLedgerRequest
+	5,  // 80: tavolo.api.v1.EvidenceService.GetTable3:input_type -> tavolo.api.v1.GetTable3Request
+	11, // 81: tavolo.api.v1.EvidenceService.ListFindings:input_type -> tavolo.api.v1.ListFindingsRequest
+	21, // 82: tavolo.api.v1.EvidenceService.ListRevisions:input_type -> tavolo.api.v1.ListRevisionsRequest
+	25, // 83: tavolo.api.v1.EvidenceService.ListEvents:input_type -> tavolo.api.v1.ListEventsRequest
+	18, // 84: tavolo.api.v1.EvidenceService.GetSignals:input_type -> tavolo.api.v1.GetSignalsRequest
+	2,  // 85: tavolo.api.v1.EvidenceService.ListRoleLedger:output_type -> tavolo.api.v1.ListRoleLedgerResponse
+	6,  // 86: tavolo.api.v1.EvidenceService.GetTable3:output_type -> tavolo.api.v1.GetTable3Response
+	12, // 87: tavolo.api.v1.EvidenceService.ListFindings:output_type -> tavolo.api.v1.ListFindingsResponse
+	22, // 88: tavolo.api.v1.EvidenceService.ListRevisions:output_type -> tavolo.api.v1.ListRevisionsResponse
+	26, // 89: tavolo.api.v1.EvidenceService.ListEvents:output_type -> tavolo.api.v1.ListEventsResponse
+	19, // 90: tavolo.api.v1.EvidenceService.GetSignals:output_type -> tavolo.api.v1.GetSignalsResponse
+	85, // [85:91] is the sub-list for method output_type
+	79, // [79:85] is the sub-list for method input_type
+	79, // [79:79] is the sub-list for extension type_name
+	79, // [79:79] is the sub-list for extension extendee
+	0,  // [0:79] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_evidence_proto_init() }
@@ -3558,14 +3388,13 @@ func file_tavolo_api_v1_evidence_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_evidence_proto_rawDesc), len(file_tavolo_api_v1_evidence_proto_rawDesc)),
-			NumEnums:      1,
+			NumEnums:      0,
 			NumMessages:   33,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_tavolo_api_v1_evidence_proto_goTypes,
 		DependencyIndexes: file_tavolo_api_v1_evidence_proto_depIdxs,
-		EnumInfos:         file_tavolo_api_v1_evidence_proto_enumTypes,
 		MessageInfos:      file_tavolo_api_v1_evidence_proto_msgTypes,
 	}.Build()
 	File_tavolo_api_v1_evidence_proto = out.File

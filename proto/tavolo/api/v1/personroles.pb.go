@@ -140,10 +140,8 @@ type ListPersonRolesResponse struct {
 	People []*PersonRoles `protobuf:"bytes,5,rep,name=people,proto3" json:"people,omitempty"`
 	// Number of decisions that are in no count, because the roles would show whose objection was set aside.
 	DecisionsWithheld uint32 `protobuf:"varint,7,opt,name=decisions_withheld,json=decisionsWithheld,proto3" json:"decisions_withheld,omitempty"`
-	// The service users alone, by initiative and number. Empty: there are none, or the reader may not know.
-	Users         []*UserRoles `protobuf:"bytes,850,rep,name=users,proto3" json:"users,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *ListPersonRolesResponse) Reset() {
@@ -216,13 +214,6 @@ func (x *ListPersonRolesResponse) GetDecisionsWithheld() uint32 {
 		return x.DecisionsWithheld
 	}
 	return 0
-}
-
-func (x *ListPersonRolesResponse) GetUsers() []*UserRoles {
-	if x != nil {
-		return x.Users
-	}
-	return nil
 }
 
 // PersonRoles counts one person's roles in the decisions of one initiative and year.
@@ -352,184 +343,11 @@ func (x *PersonRoles) GetMissed() uint32 {
 	return 0
 }
 
-// UserRoles counts one service user's roles in the decisions of one initiative, over the whole period.
-type UserRoles struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the initiative.
-	Initiative string `protobuf:"bytes,1,opt,name=initiative,proto3" json:"initiative,omitempty"`
-	// The person's number in the initiative, as in PersonRoles.
-	Number uint32 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
-	// Number of meetings that the person attended.
-	Meetings uint32 `protobuf:"varint,3,opt,name=meetings,proto3" json:"meetings,omitempty"`
-	// One entry for each matter on which the initiative decided.
-	Matters       []*MatterRoles `protobuf:"bytes,4,rep,name=matters,proto3" json:"matters,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *UserRoles) Reset() {
-	*x = UserRoles{}
-	mi := &file_tavolo_api_v1_personroles_proto_msgTypes[3]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *UserRoles) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*UserRoles) ProtoMessage() {}
-
-func (x *UserRoles) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_personroles_proto_msgTypes[3]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use UserRoles.ProtoReflect.Descriptor instead.
-func (*UserRoles) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_personroles_proto_rawDescGZIP(), []int{3}
-}
-
-func (x *UserRoles) GetInitiative() string {
-	if x != nil {
-		return x.Initiative
-	}
-	return ""
-}
-
-func (x *UserRoles) GetNumber() uint32 {
-	if x != nil {
-		return x.Number
-	}
-	return 0
-}
-
-func (x *UserRoles) GetMeetings() uint32 {
-	if x != nil {
-		return x.Meetings
-	}
-	return 0
-}
-
-func (x *UserRoles) GetMatters() []*MatterRoles {
-	if x != nil {
-		return x.Matters
-	}
-	return nil
-}
-
-// MatterRoles counts a person's roles in the decisions on one matter. The fields are those of PersonRoles.
-type MatterRoles struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The matter. Unset: decisions whose matter is unknown, and requests to other bodies.
-	Matter v1.Matter `protobuf:"varint,1,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
-	// Number of decisions with a decisive role.
-	Decisive uint32 `protobuf:"varint,2,opt,name=decisive,proto3" json:"decisive,omitempty"`
-	// Number of those with a consultative role.
-	Consultative uint32 `protobuf:"varint,3,opt,name=consultative,proto3" json:"consultative,omitempty"`
-	// Number of those without a role.
-	None uint32 `protobuf:"varint,4,opt,name=none,proto3" json:"none,omitempty"`
-	// Number of those whose record does not show the role.
-	Other uint32 `protobuf:"varint,5,opt,name=other,proto3" json:"other,omitempty"`
-	// Number of those in which the person took no part.
-	Missed uint32 `protobuf:"varint,6,opt,name=missed,proto3" json:"missed,omitempty"`
-	// Number of further decisions, in which the person took part and which are questioned.
-	Questioned    uint32 `protobuf:"varint,7,opt,name=questioned,proto3" json:"questioned,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *MatterRoles) Reset() {
-	*x = MatterRoles{}
-	mi := &file_tavolo_api_v1_personroles_proto_msgTypes[4]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *MatterRoles) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*MatterRoles) ProtoMessage() {}
-
-func (x *MatterRoles) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_personroles_proto_msgTypes[4]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use MatterRoles.ProtoReflect.Descriptor instead.
-func (*MatterRoles) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_personroles_proto_rawDescGZIP(), []int{4}
-}
-
-func (x *MatterRoles) GetMatter() v1.Matter {
-	if x != nil {
-		return x.Matter
-	}
-	return v1.Matter(0)
-}
-
-func (x *MatterRoles) GetDecisive() uint32 {
-	if x != nil {
-		return x.Decisive
-	}
-	return 0
-}
-
-func (x *MatterRoles) GetConsultative() uint32 {
-	if x != nil {
-		return x.Consultative
-	}
-	return 0
-}
-
-func (x *MatterRoles) GetNone() uint32 {
-	if x != nil {
-		return x.None
-	}
-	return 0
-}
-
-func (x *MatterRoles) GetOther() uint32 {
-	if x != nil {
-		return x.Other
-	}
-	return 0
-}
-
-func (x *MatterRoles) GetMissed() uint32 {
-	if x != nil {
-		return x.Missed
-	}
-	return 0
-}
-
-func (x *MatterRoles) GetQuestioned() uint32 {
-	if x != nil {
-		return x.Questioned
-	}
-	return 0
-}
-
 var File_tavolo_api_v1_personroles_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_personroles_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/api/v1/personroles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xd9\x02\n" +
+	"\x1ftavolo/api/v1/personroles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xd9\x02\n" +
 	"\x16ListPersonRolesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -539,15 +357,14 @@ const file_tavolo_api_v1_personroles_proto_rawDesc = "" +
 	"\x05scope\x18\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12)\n" +
 	"\x04area\x18\x05 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12,\n" +
 	"\x05stage\x18\x06 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
-	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kindJ\x04\b\b\x10\tR\vspread_only\"\xe7\x02\n" +
+	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kindJ\x04\b\b\x10\tR\vspread_only\"\xc5\x02\n" +
 	"\x17ListPersonRolesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +
 	"\bknown_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12\x1c\n" +
 	"\tworkspace\x18\x04 \x01(\tR\tworkspace\x122\n" +
 	"\x06people\x18\x05 \x03(\v2\x1a.tavolo.api.v1.PersonRolesR\x06people\x12-\n" +
-	"\x12decisions_withheld\x18\a \x01(\rR\x11decisionsWithheld\x12/\n" +
-	"\x05users\x18\xd2\x06 \x03(\v2\x18.tavolo.api.v1.UserRolesR\x05usersJ\x04\b\x06\x10\aJ\x04\b\b\x10\tR\bwithheldR\x06spread\"\x8f\x02\n" +
+	"\x12decisions_withheld\x18\a \x01(\rR\x11decisionsWithheldJ\x04\b\x06\x10\aJ\x04\b\b\x10\tJ\x06\b\xd2\x06\x10\xd3\x06R\bwithheldR\x06spreadR\x05users\"\x8f\x02\n" +
 	"\vPersonRoles\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x01 \x01(\tR\n" +
@@ -561,24 +378,7 @@ const file_tavolo_api_v1_personroles_proto_rawDesc = "" +
 	"\x04none\x18\b \x01(\rR\x04none\x12\x14\n" +
 	"\x05other\x18\t \x01(\rR\x05other\x12\x16\n" +
 	"\x06missed\x18\n" +
-	" \x01(\rR\x06missed\"\x95\x01\n" +
-	"\tUserRoles\x12\x1e\n" +
-	"\n" +
-	"initiative\x18\x01 \x01(\tR\n" +
-	"initiative\x12\x16\n" +
-	"\x06number\x18\x02 \x01(\rR\x06number\x12\x1a\n" +
-	"\bmeetings\x18\x03 \x01(\rR\bmeetings\x124\n" +
-	"\amatters\x18\x04 \x03(\v2\x1a.tavolo.api.v1.MatterRolesR\amatters\"\xe0\x01\n" +
-	"\vMatterRoles\x12/\n" +
-	"\x06matter\x18\x01 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1a\n" +
-	"\bdecisive\x18\x02 \x01(\rR\bdecisive\x12\"\n" +
-	"\fconsultative\x18\x03 \x01(\rR\fconsultative\x12\x12\n" +
-	"\x04none\x18\x04 \x01(\rR\x04none\x12\x14\n" +
-	"\x05other\x18\x05 \x01(\rR\x05other\x12\x16\n" +
-	"\x06missed\x18\x06 \x01(\rR\x06missed\x12\x1e\n" +
-	"\n" +
-	"questioned\x18\a \x01(\rR\n" +
-	"questionedB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	" \x01(\rR\x06missedB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_personroles_proto_rawDescOnce sync.Once
@@ -592,38 +392,32 @@ func file_tavolo_api_v1_personroles_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_personroles_proto_rawDescData
 }
 
-var file_tavolo_api_v1_personroles_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
+var file_tavolo_api_v1_personroles_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_tavolo_api_v1_personroles_proto_goTypes = []any{
 	(*ListPersonRolesRequest)(nil),  // 0: tavolo.api.v1.ListPersonRolesRequest
 	(*ListPersonRolesResponse)(nil), // 1: tavolo.api.v1.ListPersonRolesResponse
 	(*PersonRoles)(nil),             // 2: tavolo.api.v1.PersonRoles
-	(*UserRoles)(nil),               // 3: tavolo.api.v1.UserRoles
-	(*MatterRoles)(nil),             // 4: tavolo.api.v1.MatterRoles
-	(*EvidencePeriod)(nil),          // 5: tavolo.api.v1.EvidencePeriod
-	(v1.Scope)(0),                   // 6: tavolo.event.v1.Scope
-	(v1.Area)(0),                    // 7: tavolo.event.v1.Area
-	(v1.Stage)(0),                   // 8: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),             // 9: tavolo.event.v1.SessionKind
-	(*timestamppb.Timestamp)(nil),   // 10: google.protobuf.Timestamp
-	(v1.Matter)(0),                  // 11: tavolo.event.v1.Matter
+	(*EvidencePeriod)(nil),          // 3: tavolo.api.v1.EvidencePeriod
+	(v1.Scope)(0),                   // 4: tavolo.event.v1.Scope
+	(v1.Area)(0),                    // 5: tavolo.event.v1.Area
+	(v1.Stage)(0),                   // 6: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),             // 7: tavolo.event.v1.SessionKind
+	(*timestamppb.Timestamp)(nil),   // 8: google.protobuf.Timestamp
 }
 var file_tavolo_api_v1_personroles_proto_depIdxs = []int32{
-	5,  // 0: tavolo.api.v1.ListPersonRolesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	6,  // 1: tavolo.api.v1.ListPersonRolesRequest.scope:type_name -> tavolo.event.v1.Scope
-	7,  // 2: tavolo.api.v1.ListPersonRolesRequest.area:type_name -> tavolo.event.v1.Area
-	8,  // 3: tavolo.api.v1.ListPersonRolesRequest.stage:type_name -> tavolo.event.v1.Stage
-	9,  // 4: tavolo.api.v1.ListPersonRolesRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	10, // 5: tavolo.api.v1.ListPersonRolesResponse.as_of:type_name -> google.protobuf.Timestamp
-	10, // 6: tavolo.api.v1.ListPersonRolesResponse.known_at:type_name -> google.protobuf.Timestamp
-	2,  // 7: tavolo.api.v1.ListPersonRolesResponse.people:type_name -> tavolo.api.v1.PersonRoles
-	3,  // 8: tavolo.api.v1.ListPersonRolesResponse.users:type_name -> tavolo.api.v1.UserRoles
-	4,  // 9: tavolo.api.v1.UserRoles.matters:type_name -> tavolo.api.v1.MatterRoles
-	11, // 10: tavolo.api.v1.MatterRoles.matter:type_name -> tavolo.event.v1.Matter
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	3, // 0: tavolo.api.v1.ListPersonRolesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	4, // 1: tavolo.api.v1.ListPersonRolesRequest.scope:type_name -> tavolo.event.v1.Scope
+	5, // 2: tavolo.api.v1.ListPersonRolesRequest.area:type_name -> tavolo.event.v1.Area
+	6, // 3: tavolo.api.v1.ListPersonRolesRequest.stage:type_name -> tavolo.event.v1.Stage
+	7, // 4: tavolo.api.v1.ListPersonRolesRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	8, // 5: tavolo.api.v1.ListPersonRolesResponse.as_of:type_name -> google.protobuf.Timestamp
+	8, // 6: tavolo.api.v1.ListPersonRolesResponse.known_at:type_name -> google.protobuf.Timestamp
+	2, // 7: tavolo.api.v1.ListPersonRolesResponse.people:type_name -> tavolo.api.v1.PersonRoles
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_personroles_proto_init() }
@@ -638,7 +432,7 @@ func file_tavolo_api_v1_personroles_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_personroles_proto_rawDesc), len(file_tavolo_api_v1_personroles_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   5,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

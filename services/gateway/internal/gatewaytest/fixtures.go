@@ -167,7 +167,7 @@ func (s *Server) SetReportFixtures() {
 	})
 	Return(s, query.ListRoleLedger, &apiv1.ListRoleLedgerResponse{
 		Rules: "roles/1", AsOf: FixtureTime,
-		Rows: []*apiv1.LedgerRow{{Key: "dsm", Role: "decisive", Included: 1, Distribution: map[string]uint32{"decisive": 1}}},
+		Rows: []*apiv1.LedgerRow{{Key: "dsm", Included: 1, Distribution: map[string]uint32{"decisive": 1}}},
 	})
 	// "Table 3" is the report that repeats a table of a published survey.
 	Return(s, query.GetTable3, &apiv1.GetTable3Response{AsOf: FixtureTime, Rows: []*apiv1.Table3Row{

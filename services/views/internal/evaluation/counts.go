@@ -1,18 +1,13 @@
 package evaluation
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
-	"time"
 
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
 )
@@ -33,10 +28,10 @@ type countQuery struct {
 const farFuture = int64(1) << 60
 
 // newCountQuery converts the selection to a query of one department's precomputed counts of decisions. It returns nil
-// if the counts cannot answer the request. The counts reflect only the current state, have no decision ids
-// (WithDecisions), and cannot be filtered by session or by origin (live or imported).
+// if the counts cannot answer the request. The counts reflect only the current state, and cannot be filtered by
+// session or by origin (live or imported).
 func (s *selection) newCountQuery(ctx context.Context, d department) (*countQuery, error) {
-	if s.Session != "" || s.WithDecisions || s.Period.GetOrigin() != 0 {
+	if s.Session != "" || s.Period.GetOrigin() != 0 {
 		return nil, nil
 	}
 
@@ -114,52 +109,30 @@ func readLatestDecisionTimes(ctx context.Context, ws *store.Workspace, groupCode
 	})
 }
 
-// grouping selects the columns by which decision counts are grouped, in addition to role and reason. Fewer columns make
-// the query faster.
-type grouping struct{ initiative, month bool }
-
-// roleCount is the number of decisions with one role and reason. initiative and month are set only if the query groups
-// by them.
-type roleCount struct {
-	initiative string
-	month      int64 // months since the year 0; see tables.MonthNumber
-	evidence.Tally
-}
-
 // count returns the number of decisions for each role and reason. It reads whole months from the table "tally", which
 // has precomputed counts. For the partial months at both ends of the period it counts rows of the table "ledger", which
 // has one row per decision and stakeholder group (column "who").
-func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, error) {
+func (c *countQuery) count(ctx context.Context) ([]evidence.Tally, error) {
 	if len(c.initiatives) == 0 || c.from >= c.to {
 		return nil, nil
 	}
 
-	// Select constants in place of the initiative and the month, unless the caller groups by them.
-	initiativeColumn, monthColumn := "''", "0"
-	initiativeCondition := "initiative <> ''"
-	if groupBy.initiative {
-		initiativeColumn = "initiative"
-	} else if !c.filtersByInitiative {
-		initiativeCondition = "initiative = ''"
-	}
-	if groupBy.month {
-		monthColumn = "month"
+	initiativeCondition := "initiative = ''" // these rows have the sum of all initiatives
+	if c.filtersByInitiative {
+		initiativeCondition = "initiative <> ''"
 	}
 
 	firstMonth, endMonth, partialMonths := c.splitIntoMonths()
-	counts, err := c.runGrouped(ctx, `SELECT `+initiativeColumn+`, `+monthColumn+`, role, reason, sum(n) FROM tally
+	counts, err := c.runGrouped(ctx, `SELECT role, reason, sum(n) FROM tally
 		WHERE who = ? AND `+initiativeCondition+` AND month >= ? AND month < ?`, c.stakeholders, firstMonth, endMonth)
-
 	for _, partial := range partialMonths {
 		if err == nil && partial.from < partial.to {
-			month := tables.MonthNumber(partial.from)
-			var partialCounts []roleCount
-			partialCounts, err = c.runGrouped(ctx, `SELECT `+initiativeColumn+`, ?, role, reason, count(*) FROM ledger
-				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, month, c.stakeholders, partial.from, partial.to)
+			var partialCounts []evidence.Tally
+			partialCounts, err = c.runGrouped(ctx, `SELECT role, reason, count(*) FROM ledger
+				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, c.stakeholders, partial.from, partial.to)
 			counts = slices.Concat(counts, partialCounts) // append would change the cached slice
 		}
 	}
-
 	return counts, err
 }
 
@@ -182,17 +155,17 @@ func (c *countQuery) splitIntoMonths() (firstMonth, endMonth int64, partialMonth
 	return firstMonth, endMonth, partialMonths
 }
 
-// runGrouped appends c's filter and a GROUP BY clause to query, runs it, and caches the result. query must select five
-// columns: initiative, month, role, reason and a count.
-func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) ([]roleCount, error) {
+// runGrouped appends c's filter and a GROUP BY clause to query, runs it, and caches the result. query must select the
+// role, the reason and a count.
+func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) ([]evidence.Tally, error) {
 	filter, filterArgs := c.filterSQL()
-	query += filter + " GROUP BY 1, 2, 3, 4"
+	query += filter + " GROUP BY 1, 2"
 	args = append(args, filterArgs...)
 
-	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]roleCount, error) {
+	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]evidence.Tally, error) {
 		statement := sqlq.On(ctx, c.ws.DB).Query(query, args...)
-		var row roleCount
-		return sqlq.Select(statement, &row, &row.initiative, &row.month, &row.Role, &row.Reason, &row.N)
+		var row evidence.Tally
+		return sqlq.Select(statement, &row, &row.Role, &row.Reason, &row.N)
 	})
 }
 
@@ -211,64 +184,23 @@ func (c *countQuery) filterSQL() (conditions string, args []any) {
 	return conditions, args
 }
 
-func (c roleCount) quarter() string {
-	return evidence.Quarter(time.UnixMilli(tables.MonthStart(c.month)))
-}
-
-// totalsFromCounts computes one department's role totals from the precomputed monthly counts. ok is false if those
+// totalFromCounts computes one department's role totals from the precomputed monthly counts. ok is false if those
 // counts cannot answer the request.
-func (s *selection) totalsFromCounts(
-	ctx context.Context, d department, level evidence.Level,
-) (totals []evidence.Aggregate, ok bool, err error) {
-	// The counts are stored by month, so a quarter is summed from its months below.
-	groupBy := grouping{initiative: level == evidence.ByInitiative, month: level == evidence.ByQuarter}
-	if level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
-		return nil, false, nil // there are no counts per session or per decision
-	}
-
+func (s *selection) totalFromCounts(ctx context.Context, d department) (total evidence.Aggregate, ok bool, err error) {
 	query, err := s.newCountQuery(ctx, d)
 	if query == nil {
-		return nil, false, err
+		return total, false, err
 	}
 
-	counts, err := query.count(ctx, groupBy)
+	counts, err := query.count(ctx)
 	if err != nil {
-		return nil, false, err
+		return total, false, err
 	}
 
-	talliesByKey, monthsByKey := map[string][]evidence.Tally{}, map[string][]int64{}
-	for _, count := range counts {
-		key := d.ID
-		if groupBy.initiative {
-			key += "/" + count.initiative
-		} else if groupBy.month {
-			key += "/" + count.quarter()
-		}
-		talliesByKey[key] = append(talliesByKey[key], count.Tally)
-		monthsByKey[key] = append(monthsByKey[key], count.month)
-	}
-
-	for _, key := range slices.Sorted(maps.Keys(talliesByKey)) {
-		summary := evidence.OverTallies(key, talliesByKey[key], anyNumber)
-		// Narrow the query to this row's initiative or quarter, to find its example decisions.
-		rowQuery := *query
-		if groupBy.initiative {
-			rowQuery.initiatives = []string{strings.TrimPrefix(key, d.ID+"/")}
-		} else if groupBy.month {
-			firstMonth, lastMonth := slices.Min(monthsByKey[key]), slices.Max(monthsByKey[key])
-			rowQuery.from = max(query.from, tables.MonthStart(firstMonth))
-			rowQuery.to = min(query.to, tables.MonthStart(lastMonth+1))
-		}
-
-		exampleByRole, err := rowQuery.latestDecisions(ctx, summary.Best, summary.Worst)
-		if err != nil {
-			return nil, false, err
-		}
-		summary.BestDecision, summary.WorstDecision = exampleByRole[summary.Best], exampleByRole[summary.Worst]
-		totals = append(totals, summary)
-	}
-
-	return totals, true, nil
+	total = evidence.OverTallies(d.ID, counts, anyNumber)
+	exampleByRole, err := query.latestDecisions(ctx, total.Best, total.Worst)
+	total.BestDecision, total.WorstDecision = exampleByRole[total.Best], exampleByRole[total.Worst]
+	return total, true, err
 }
 
 // latestDecisions finds two example decisions. best and worst are the strongest and the weakest role that the
@@ -313,107 +245,4 @@ func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role)
 		})
 		return latestByRole, err
 	})
-}
-
-// pagedDecision is a decision with its role, as a candidate for the requested page of results.
-type pagedDecision struct {
-	workspace, id   string
-	closedAt, rowID int64
-	evidence.Tally
-}
-
-// addPageFromCounts takes the numbers of decisions from precomputed counts. If those counts cannot answer the request,
-// it adds nothing and returns false.
-func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleLedgerResponse) (ok bool, err error) {
-	var candidates []pagedDecision
-	var selectedCount, matchingCount int // numbers of decisions before and after the filter s.Role
-	for _, d := range s.departments {
-		query, err := s.newCountQuery(ctx, d)
-		if query == nil { // err may be nil
-			return false, err
-		}
-
-		counts, err := query.count(ctx, grouping{month: true})
-		if err != nil {
-			return false, err
-		}
-
-		var matchingCounts []roleCount
-		for _, count := range counts {
-			selectedCount += count.N
-			if isCounted := !count.Reason.Excludes(); s.passesRoleFilter(count.Role, isCounted) {
-				matchingCount += count.N
-				matchingCounts = append(matchingCounts, count)
-			}
-		}
-
-		if len(matchingCounts) > 0 {
-			rows, err := s.readPage(ctx, *query, matchingCounts)
-			if err != nil {
-				return false, err
-			}
-			candidates = append(candidates, rows...)
-		}
-	}
-
-	// Merge the departments' rows. With a single department, readPage has already returned exactly the page.
-	if len(s.departments) > 1 {
-		slices.SortStableFunc(candidates, func(a, b pagedDecision) int {
-			return cmp.Or(cmp.Compare(b.closedAt, a.closedAt), cmp.Compare(a.workspace, b.workspace),
-				cmp.Compare(a.rowID, b.rowID))
-		})
-		candidates = paginate(candidates, s.Skip, s.Limit)
-	}
-
-	resp.Decisions, resp.Total = uint32(selectedCount), uint32(matchingCount)
-	for _, vote := range candidates {
-		roleSummary := evidence.OverTallies(vote.workspace+"/"+vote.id, []evidence.Tally{vote.Tally}, anyNumber)
-		if roleSummary.Best != "" { // a single decision is the example of both the best and the worst role
-			roleSummary.BestDecision, roleSummary.WorstDecision = roleSummary.Key, roleSummary.Key
-		}
-		resp.Rows = append(resp.Rows, s.ledgerRow(roleSummary))
-	}
-
-	return true, nil
-}
-
-// readPage reads one department's decisions for the requested page, newest first. If several departments are selected,
-// it also returns the rows of all earlier pages, so that the caller can merge the departments. counts says how many
-// matching decisions each month has. The table "ledger" stores each stakeholder group's role per decision.
-func (s *selection) readPage(ctx context.Context, query countQuery, counts []roleCount) ([]pagedDecision, error) {
-	countByMonth, matchingRoles := map[int64]int{}, map[tables.GroupRole]bool{}
-	for _, count := range counts {
-		countByMonth[count.month] += count.N
-		matchingRoles[tables.GroupRole{Role: count.Role, Reason: count.Reason}] = true
-	}
-
-	limit, offset := int(s.Skip)+int(s.Limit), 0
-	if len(s.departments) == 1 {
-		// Exclude the whole months that precede the page, so that OFFSET need not skip their rows one by one.
-		limit, offset = int(s.Limit), int(s.Skip)
-		for _, month := range slices.Backward(slices.Sorted(maps.Keys(countByMonth))) {
-			if countByMonth[month] > offset {
-				break
-			}
-			offset -= countByMonth[month]
-			query.to = min(query.to, tables.MonthStart(month))
-		}
-	}
-
-	filter, args := query.filterSQL()
-	if s.Role != "" {
-		filter += " AND (role, reason) IN (VALUES " + sqlq.Repeat("(?, ?)", len(matchingRoles)) + ")"
-		for r := range matchingRoles {
-			args = append(args, string(r.Role), string(r.Reason))
-		}
-	}
-
-	args = slices.Concat([]any{query.stakeholders, query.from, query.to}, args, []any{limit, offset})
-	statement := sqlq.On(ctx, query.ws.DB).Query(`SELECT l.closed_at, l.decision, a.key, l.role, l.reason
-		FROM (SELECT * FROM ledger WHERE who = ? AND closed_at >= ? AND closed_at < ?`+filter+`
-			ORDER BY closed_at DESC, decision LIMIT ? OFFSET ?) l
-		JOIN aggregate a ON a.id = l.decision ORDER BY l.closed_at DESC, l.decision`, args...)
-	row := pagedDecision{workspace: query.ws.ID, Tally: evidence.Tally{N: 1}}
-
-	return sqlq.Select(statement, &row, &row.closedAt, &row.rowID, &row.id, &row.Role, &row.Reason)
 }

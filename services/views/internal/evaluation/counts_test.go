@@ -2,7 +2,6 @@ package evaluation
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -42,9 +41,6 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 			Workspace: ws, Initiative: draw("initiative", "", "", "", "i", "csm", "nowhere"),
 			Scope: rapid.SampledFrom([]eventv1.Scope{0, 0, 0, 1}).Draw(t, "scope"),
 			Kind:  rapid.SampledFrom([]eventv1.SessionKind{0, 0, 0, 1, 4}).Draw(t, "kind"),
-			Role:  draw("role", "", "", "decisive", "other", "counted", "left_out"),
-			Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-			Limit: rapid.Uint32Range(1, 4).Draw(t, "limit"), Skip: rapid.Uint32Range(0, 3).Draw(t, "skip"),
 			Period: &apiv1.EvidencePeriod{
 				CaughtUp: true, From: moment("from"), To: moment("to"), AsOf: moment("as of"),
 				Who: draw("who", evidence.Strict, evidence.Broad, "constituency:professional"),
@@ -62,55 +58,18 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.ByQuarter} {
-			got, ok, err := s.totalsFromCounts(ctx, d, level)
-			if err != nil {
-				t.Fatal(err)
-			}
-
-			if !ok { // the record has changed since the requested instant, so the counts cannot answer
-				return
-			}
-
-			want := evidence.SummarizeBy(level, lines)
-			for i := range want {
-				want[i].Decisions = nil
-			}
-
-			if a, b := fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want); a != b {
-				t.Fatalf("%v by %s\n got %s\nwant %s", req, level, a, b)
-			}
+		got, ok, err := s.totalFromCounts(ctx, d)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !ok { // the record has changed since the requested instant, so the counts cannot answer
+			return
 		}
 
+		if a, b := fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", evidence.Summarize(d.ID, lines)); a != b {
+			t.Fatalf("%v\n got %s\nwant %s", req, a, b)
+		}
 		comparedLines += len(lines)
-		resp := &apiv1.ListRoleLedgerResponse{}
-		if ok, err := s.addPageFromCounts(ctx, resp); err != nil || !ok || int(resp.Decisions) != len(lines) {
-			t.Fatalf("page from counts: got %d decisions, ok %v and error %v, want %d", resp.Decisions, ok, err, len(lines))
-		}
-
-		lines = slices.DeleteFunc(lines, func(line evidence.Line) bool {
-			leftOut := line.Reason.Excludes()
-			return !map[string]bool{"": true, "counted": !leftOut, "left_out": leftOut, string(line.Role): !leftOut}[req.Role]
-		})
-
-		if int(resp.Total) != len(lines) {
-			t.Fatalf("total of matching rows: got %d, want %d", resp.Total, len(lines))
-		}
-
-		slices.SortStableFunc(lines, func(a, b evidence.Line) int { return b.ClosedAt.Compare(a.ClosedAt) })
-		lines = lines[min(int(req.Skip), len(lines)):]
-		var got, want []string
-		for _, r := range resp.Rows {
-			got = append(got, r.Key+" "+r.Role)
-		}
-
-		for _, line := range lines[:min(int(req.Limit), len(lines))] {
-			want = append(want, line.Workspace+"/"+line.Decision+" "+string(line.Role))
-		}
-
-		if !slices.Equal(got, want) {
-			t.Fatalf("%v\n got %q\nwant %q", req, got, want)
-		}
 	})
 
 	if comparedLines == 0 {

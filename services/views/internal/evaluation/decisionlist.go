@@ -36,7 +36,7 @@ func (q *Queries) listEvaluatedDecisions(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListEvaluatedDecisionsRequest,
 ) (*apiv1.ListEvaluatedDecisionsResponse, error) {
 	filter := toLedgerRequest(req)
-	filter.Session, filter.Role = req.Session, req.Role
+	filter.Session = req.Session
 	s, err := q.selectForUsers(ctx, reader, filter)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (s *selection) matchingDecisions(
 	for i := range votes {
 		v := &votes[i]
 		if passesFilter(req.Matter, v.Row()) && passesFilter(s.Session, v.Session) &&
-			passesFilter(req.OnlyRequests, v.IsRequest) && s.passesRoleFilter(v.Role, v.CountsInRoleStats()) {
+			passesFilter(req.OnlyRequests, v.IsRequest) && passesRoleFilter(req.Role, v) {
 			matching = append(matching, listedDecision{v, d.Workspace, publication})
 		}
 	}
@@ -115,6 +115,19 @@ func (s *selection) matchingDecisions(
 
 	hasWords, err := s.findWords(ctx, d, req.Words)
 	return slices.DeleteFunc(matching, func(d listedDecision) bool { return !hasWords[d.Decision] }), err
+}
+
+func passesRoleFilter(filter string, v *evidence.ListedVote) bool {
+	switch isCounted := v.CountsInRoleStats(); filter {
+	case "":
+		return true
+	case "counted":
+		return isCounted
+	case "left_out":
+		return !isCounted
+	default:
+		return isCounted && string(v.Role) == filter
+	}
 }
 
 // findWords searches the wordings as the reader gets them, so that no search finds a name that is hidden from her.

@@ -91,7 +91,7 @@ func (q *Queries) WarmUp(ctx context.Context, yield func()) {
 		d := department{Workspace: ws}
 		_, err := unfiltered.departmentFacts(ctx, d) // fills the caches of facts extracted from the event log
 		if err == nil {
-			_, err = unfiltered.summarizeRoles(ctx, d, evidence.ByWorkspace)
+			_, err = unfiltered.summarizeRoles(ctx, d)
 		}
 
 		if err != nil {

@@ -1,18 +1,14 @@
 package evaluation
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
@@ -24,34 +20,9 @@ import (
 // The role ledger lists the role that one stakeholder group had in each decision. This file filters the stored roles
 // with SQL, and package evidence aggregates them.
 
-// ledgerLevels maps the API's aggregation levels to those of package evidence.
-var ledgerLevels = map[apiv1.LedgerLevel]evidence.Level{
-	apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED: evidence.ByWorkspace,
-	apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE:   evidence.ByWorkspace,
-	apiv1.LedgerLevel_LEDGER_LEVEL_DECISION:    evidence.ByDecision,
-	apiv1.LedgerLevel_LEDGER_LEVEL_SESSION:     evidence.BySession,
-	apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE:  evidence.ByInitiative,
-	apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER:     evidence.ByQuarter,
-}
-
-// maxDecisionsWithRoles limits the page size of a request for every participant's role, because each decision then
-// needs its own query.
-const maxDecisionsWithRoles = 100
-
 func (q *Queries) listRoleLedger(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
 ) (*apiv1.ListRoleLedgerResponse, error) {
-	level, isKnownLevel := ledgerLevels[req.Level]
-	if !isKnownLevel || (req.Role != "" && level != evidence.ByDecision) {
-		return nil, decider.Refuse("evidence/no-overall-role")
-	}
-
-	requestsFewDecisions := level == evidence.ByDecision && req.Limit > 0 && req.Limit <= maxDecisionsWithRoles
-	if req.WithRoles && !requestsFewDecisions {
-		return nil, decider.Refuse("evidence/roles-by-page",
-			"found", strconv.Itoa(int(req.Limit)), "most", strconv.Itoa(maxDecisionsWithRoles))
-	}
-
 	s, err := q.newSelection(ctx, reader, req)
 	if err != nil {
 		return nil, err
@@ -60,161 +31,37 @@ func (q *Queries) listRoleLedger(
 	resp := &apiv1.ListRoleLedgerResponse{
 		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 	}
-	hasRowsBelowDepartments := level != evidence.ByWorkspace && level != evidence.ByQuarter
-	resp.ReceivedLeftOut, err = s.addReceived(needs{
-		decisions:      hasRowsBelowDepartments || req.WithDecisions,
-		acceptsSummary: !s.filtersDecisions(),
-	})
-	if err != nil {
+	if resp.ReceivedLeftOut, err = s.addReceived(needs{acceptsSummary: !s.filtersDecisions()}); err != nil {
 		return nil, err
 	}
-
 	resp.Received = s.receivedMessages()
 
-	if err := s.addRows(ctx, resp, level); err != nil || !req.WithRoles {
-		return resp, err
+	summaries, err := mapDepartments(ctx, s, s.summarizeRoles)
+	for _, summary := range summaries {
+		resp.Rows = append(resp.Rows, ledgerRow(summary))
+		resp.Decisions += uint32(summary.Total())
 	}
-
-	for _, row := range resp.Rows {
-		workspaceID, decisionID, _ := strings.Cut(row.Key, "/")
-		list, err := q.roles.List(ctx, reader, &apiv1.ListRolesRequest{
-			Workspace: workspaceID, Decision: decisionID, AsOf: resp.AsOf, ForResearch: true,
-		})
-		if err != nil {
-			return nil, err
-		}
-		if len(list.Decisions) > 0 {
-			row.Roles = list.Decisions[0]
-		}
-	}
-
-	return resp, nil
+	resp.Total = uint32(len(resp.Rows))
+	return resp, err
 }
 
-// Rows are sorted by key, but a page of decisions is sorted newest first.
-func (s *selection) addRows(ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level) error {
-	isDecisionPage := level == evidence.ByDecision && s.Limit > 0
-	if isDecisionPage {
-		if added, err := s.addPageFromCounts(ctx, resp); added || err != nil {
-			return err
-		}
-	}
-
-	results, err := s.summarizeDepartments(ctx, resp, level)
-	if err != nil {
-		return err
-	}
-
-	type sortOrder struct {
-		closedAt  time.Time
-		readIndex int // breaks ties
-	}
-	orderByRowKey := map[string]sortOrder{}
-	var rows []evidence.Aggregate
-	for _, result := range results {
-		for _, decisionRole := range result.rolePerDecision {
-			rowKey := decisionRole.Workspace + "/" + decisionRole.Decision
-			orderByRowKey[rowKey] = sortOrder{closedAt: decisionRole.ClosedAt, readIndex: len(orderByRowKey)}
-		}
-		rows = append(rows, result.summaries...)
-	}
-
-	slices.SortStableFunc(rows, func(a, b evidence.Aggregate) int {
-		if !isDecisionPage {
-			return cmp.Compare(a.Key, b.Key)
-		}
-		orderA, orderB := orderByRowKey[a.Key], orderByRowKey[b.Key]
-		return cmp.Or(orderB.closedAt.Compare(orderA.closedAt), cmp.Compare(orderA.readIndex, orderB.readIndex))
-	})
-
-	s.addPage(resp, rows)
-	return nil
-}
-
-// anyNumber is the minimum number of decisions in a row. Only a single decision's row has a role, which is its own.
+// anyNumber is the minimum number of decisions in a row, which has no role of its own.
 const anyNumber = 1
 
-// departmentSummaries says how often a stakeholder group had each role (such as decisive) in a department's decisions.
-type departmentSummaries struct {
-	summaries       []evidence.Aggregate
-	rolePerDecision []evidence.Line
-}
-
-func (s *selection) summarizeDepartments(
-	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
-) ([]departmentSummaries, error) {
-	results, err := mapDepartments(ctx, s, func(ctx context.Context, d department) (departmentSummaries, error) {
-		return s.summarizeRoles(ctx, d, level)
-	})
-	for i, result := range results {
-		for _, summary := range result.summaries {
-			resp.Decisions += uint32(summary.Total())
-		}
-
-		// A department without decisions still gets a row.
-		if level == evidence.ByWorkspace && len(result.summaries) == 0 {
-			results[i].summaries = []evidence.Aggregate{evidence.Summarize(s.departments[i].ID, nil)}
-		}
-	}
-
-	return results, err
-}
-
-func (s *selection) summarizeRoles(ctx context.Context, d department, level evidence.Level) (departmentSummaries, error) {
+func (s *selection) summarizeRoles(ctx context.Context, d department) (evidence.Aggregate, error) {
 	if d.signed != nil {
-		return departmentSummaries{summaries: d.signed.summaries(level)}, nil
+		return d.signed.summary(), nil
 	}
-	if summaries, ok, err := s.totalsFromCounts(ctx, d, level); ok || err != nil {
-		return departmentSummaries{summaries: summaries}, err
-	}
-
-	if level != evidence.ByWorkspace || s.WithDecisions {
-		rolePerDecision, err := s.decisionRoles(ctx, d)
-		summaries := evidence.SummarizeBy(level, rolePerDecision)
-		return departmentSummaries{summaries: summaries, rolePerDecision: rolePerDecision}, err
+	if summary, ok, err := s.totalFromCounts(ctx, d); ok || err != nil {
+		return summary, err
 	}
 
-	// The request needs only the department's total, without the ids of its decisions. That is small enough to cache.
 	cacheKey := fmt.Sprint("aggregates ", s.stakeholders, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
 		s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session)
-	return store.Cached(d.Workspace, cacheKey, func() (departmentSummaries, error) {
-		rolePerDecision, err := s.decisionRoles(ctx, d)
-		summaries := evidence.SummarizeBy(level, rolePerDecision)
-		for i := range summaries {
-			summaries[i].Decisions = nil
-		}
-		return departmentSummaries{summaries: summaries}, err
+	return store.Cached(d.Workspace, cacheKey, func() (evidence.Aggregate, error) {
+		lines, err := s.decisionRoles(ctx, d)
+		return evidence.Summarize(d.ID, lines), err
 	})
-}
-
-// passesRoleFilter reports whether a row passes the request's role filter. isCounted is false if the statistics exclude
-// the decision.
-func (s *selection) passesRoleFilter(rowRole role.Role, isCounted bool) bool {
-	switch s.Role {
-	case "":
-		return true
-	case "counted":
-		return isCounted
-	case "left_out":
-		return !isCounted
-	default:
-		return isCounted && string(rowRole) == s.Role
-	}
-}
-
-// addPage converts only the rows on the requested page to API messages, because computing confidence intervals is
-// expensive and a year has thousands of sessions.
-func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []evidence.Aggregate) {
-	rows = slices.DeleteFunc(rows, func(row evidence.Aggregate) bool { return !s.passesRoleFilter(row.Role, row.Included > 0) })
-	resp.Total = uint32(len(rows))
-
-	for _, row := range paginate(rows, s.Skip, s.Limit) {
-		responseRow := s.ledgerRow(row)
-		if s.WithDecisions {
-			responseRow.Decisions = row.Decisions
-		}
-		resp.Rows = append(resp.Rows, responseRow)
-	}
 }
 
 // A limit of 0 means no limit.

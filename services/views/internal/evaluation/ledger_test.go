@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/transport/call/query"
@@ -30,7 +29,7 @@ var features = []viewstest.EndpointsFunc{
 func formatRows(rows []*apiv1.LedgerRow) []string {
 	var lines []string
 	for _, row := range rows {
-		line := fmt.Sprintf("%s %d:", strings.TrimSpace(row.Key+" "+row.Role), row.Included)
+		line := fmt.Sprintf("%s %d:", row.Key, row.Included)
 		for _, word := range []role.Role{role.None, role.Consultative, role.Decisive, role.Other} {
 			line += fmt.Sprint(" ", row.Distribution[string(word)])
 		}
@@ -43,13 +42,13 @@ func formatRows(rows []*apiv1.LedgerRow) []string {
 	return lines
 }
 
-func TestListRoleLedger_AtEveryLevel(t *testing.T) {
+func TestListRoleLedger_CountsEachDepartment(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Departments(t, features...)
-	list := func(level apiv1.LedgerLevel, req *apiv1.ListRoleLedgerRequest) []string {
+	list := func(req *apiv1.ListRoleLedgerRequest) []string {
 		t.Helper()
-		if req.Level = level; req.Period == nil {
+		if req.Period == nil {
 			req.Period = &apiv1.EvidencePeriod{}
 		}
 		req.Period.CaughtUp = true
@@ -63,238 +62,69 @@ func TestListRoleLedger_AtEveryLevel(t *testing.T) {
 
 	for _, c := range []struct {
 		name   string
-		level  apiv1.LedgerLevel
 		filter *apiv1.ListRoleLedgerRequest
 		want   []string
 	}{
-		{"departments", 0, &apiv1.ListRoleLedgerRequest{}, []string{
+		{"departments", &apiv1.ListRoleLedgerRequest{}, []string{
 			"dsm-a 3: 0 1 2 0", "dsm-b 3: 1 2 0 0 no_decision 1", "dsm-c 4: 1 3 0 0",
 			"dsm-d 1: 0 0 1 0 no_decision 1",
 		}},
 		{
-			"before the reversals", 0,
+			"before the reversals",
 			&apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{AsOf: march(19), Regions: []string{"08"}}},
 			[]string{"dsm-a 3: 0 1 2 0", "dsm-c 4: 1 0 3 0"},
 		},
 		{
-			"before everything", 0,
+			"before everything",
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{AsOf: march(1)}},
 			[]string{"dsm-a 0: 0 0 0 0"},
 		},
-		{"initiatives", apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{
-			"dsm-b/csm 3: 1 2 0 0 no_decision 1",
-		}},
-		{"decisions", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-d"}, []string{
-			"dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d1 decisive 1: 0 0 1 0",
-		}},
 		{
-			"focus groups", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
-			&apiv1.ListRoleLedgerRequest{Kind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP},
-			[]string{"dsm-b/csm:s1 3: 1 2 0 0 no_decision 1"},
+			"focus groups",
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Kind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP},
+			[]string{"dsm-b 3: 1 2 0 0 no_decision 1"},
 		},
 		{
-			"another area", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
-			&apiv1.ListRoleLedgerRequest{Area: eventv1.Area_AREA_NEW_SERVICES}, nil,
+			"another area",
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Area: eventv1.Area_AREA_NEW_SERVICES}, []string{"dsm-a 0: 0 0 0 0"},
 		},
 		{
-			"the scope and the stage", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
+			"the scope and the stage",
 			&apiv1.ListRoleLedgerRequest{
 				Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, Stage: eventv1.Stage_STAGE_DESIGN, Workspace: "dsm-a",
 			},
-			[]string{"dsm-a/csm:s1 3: 0 1 2 0"},
+			[]string{"dsm-a 3: 0 1 2 0"},
 		},
 		{
-			"another period", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
-			&apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{From: march(6)}}, nil,
+			"another period",
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{From: march(6)}}, []string{"dsm-a 0: 0 0 0 0"},
 		},
 		{
-			"the professionals", 0,
+			"the professionals",
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Period: &apiv1.EvidencePeriod{Who: "constituency:professional"}},
 			[]string{"dsm-b 3: 0 0 3 0 no_decision 1"},
 		},
-		{
-			"decisions of one role", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Role: "none"}, []string{"dsm-b/csm:s1:d2 none 1: 1 0 0 0"},
-		},
-		{
-			"a decision that is left out is not among those that count as other", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-d", Role: "other"}, nil,
-		},
-		{
-			"decisions that are left out", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-d", Role: "left_out"},
-			[]string{"dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1"},
-		},
-		{
-			"the same, as a page", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-			&apiv1.ListRoleLedgerRequest{Role: "left_out", Limit: 9},
-			[]string{"dsm-b/csm:s1:d3 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1"},
-		},
-		{"quarters", apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{
-			"dsm-b/2026-Q1 3: 1 2 0 0 no_decision 1",
-		}},
 	} {
-		viewstest.Equal(t, c.name, list(c.level, c.filter), c.want)
+		viewstest.Equal(t, c.name, list(c.filter), c.want)
 	}
 
 	for code, req := range map[string]*apiv1.ListRoleLedgerRequest{
 		"evidence/groups-only":     {Period: &apiv1.EvidencePeriod{Who: "u1"}},
 		"workspace/unknown":        {Workspace: "nowhere"},
-		"evidence/roles-by-page":   {WithRoles: true, Limit: 10},
 		"territory/unknown-region": {Period: &apiv1.EvidencePeriod{Regions: []string{"Atlantide"}}},
 	} {
 		viewstest.Refused(server, query.ListRoleLedger, req, code)
 	}
 }
 
-var levelsAboveDecisions = []apiv1.LedgerLevel{
-	apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
-	apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE,
-	apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
-}
-
-func TestListRoleLedger_OnlyADecisionHasARole(t *testing.T) {
-	t.Parallel()
-
-	server := viewstest.New(t, features...)
-	server.Import(viewstest.Minutes("dsm", "Lazio", "meeting", "DDD"))
-	rowRoles := func(level apiv1.LedgerLevel, withDecisions bool) (words []string) {
-		req := &apiv1.ListRoleLedgerRequest{
-			Level: level, WithDecisions: withDecisions, Period: &apiv1.EvidencePeriod{CaughtUp: true},
-		}
-		for _, row := range viewstest.Call(server, query.ListRoleLedger, req).Rows {
-			words = append(words, row.Role)
-		}
-		return words
-	}
-
-	for _, withDecisions := range []bool{false, true} {
-		viewstest.Equal(t, "roles of decisions", rowRoles(apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, withDecisions),
-			[]string{"decisive", "decisive", "decisive"})
-		for _, level := range levelsAboveDecisions {
-			viewstest.Equal(t, "roles at "+level.String(), rowRoles(level, withDecisions), []string{""})
-		}
-	}
-}
-
-func TestListRoleLedger_RefusesAnOverallRole(t *testing.T) {
+func TestListEvaluatedDecisions_FiltersByRole(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Departments(t, features...)
-	for _, level := range levelsAboveDecisions {
-		for _, filter := range []string{"decisive", "left_out"} {
-			req := &apiv1.ListRoleLedgerRequest{Level: level, Role: filter}
-			viewstest.Refused(server, query.ListRoleLedger, req, "evidence/no-overall-role")
-		}
-	}
-
-	const unknownLevel = 99
-	viewstest.Refused(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Level: unknownLevel},
-		"evidence/no-overall-role")
-}
-
-// The order of decisions that closed at the same moment does not depend on how a page is read: from the counts, or
-// from the rows if a later change (here a reversal) is not part of the state.
-func TestListRoleLedger_OrderOfSimultaneousDecisions(t *testing.T) {
-	t.Parallel()
-
-	server := viewstest.New(t, features...)
-	server.Import(viewstest.Minutes("dsm-a", "Umbria", "meeting", "DDDD"))
-	server.Import(viewstest.Minutes("dsm-b", "Umbria", "meeting", "RDDD"))
-
-	keys := func(day int) (rowKeys []string) {
-		resp := viewstest.Call(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
-			Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 10,
-			Period: &apiv1.EvidencePeriod{
-				CaughtUp: true, AsOf: timestamppb.New(time.Date(2026, 3, day, 12, 0, 0, 0, time.UTC)),
-			}})
-
-		for _, row := range resp.Rows {
-			rowKeys = append(rowKeys, row.Key)
-		}
-
-		return rowKeys
-	}
-
-	if fromRows, fromCounts := keys(19), keys(21); len(fromRows) != 8 || !slices.Equal(fromRows, fromCounts) {
-		t.Errorf("got %q from rows and %q from counts, want the same 8 decisions", fromRows, fromCounts)
-	}
-}
-
-func TestListRoleLedger_PagesIncludeTheRolesOfSides(t *testing.T) {
-	t.Parallel()
-
-	server := viewstest.Departments(t, features...)
-	var keys []string
-	for skip := uint32(0); ; skip += 2 {
-		resp := viewstest.Call(
-			server, query.ListRoleLedger,
-			&apiv1.ListRoleLedgerRequest{
-				Workspace: "dsm-b", Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 2, Skip: skip, WithRoles: true,
-				Period: &apiv1.EvidencePeriod{CaughtUp: true},
-			},
-		)
-		if resp.Total != 4 || resp.Decisions != 4 {
-			t.Errorf("got a total of %d rows and %d decisions, want 4 and 4", resp.Total, resp.Decisions)
-		}
-
-		for _, row := range resp.Rows {
-			keys = append(keys, row.Key)
-			if row.Roles.GetClosedAt() == nil || len(row.Roles.Roles) < 5 ||
-				!slices.ContainsFunc(row.Roles.Roles, func(j *apiv1.Judgement) bool {
-					return j.Who == evidence.Strict && j.Role == row.Role
-				}) {
-				t.Errorf("roles of %s: got %v, want a closing time and at least 5 roles, with the row's for strict users", row.Key,
-					row.Roles)
-			}
-		}
-
-		if len(resp.Rows) == 0 {
-			break
-		}
-	}
-
-	viewstest.Equal(t, "keys of all pages", keys, []string{
-		"dsm-b/csm:s1:d0", "dsm-b/csm:s1:d1", "dsm-b/csm:s1:d2", "dsm-b/csm:s1:d3",
-	})
-}
-
-// A page is a part of the complete response, at every level above decisions, now and at a past instant.
-func TestListRoleLedger_PagesMatchTheCompleteList(t *testing.T) {
-	t.Parallel()
-
-	server := viewstest.Departments(t, features...)
-	comparedRows := 0
-	for _, level := range levelsAboveDecisions {
-		for _, asOf := range []time.Time{
-			time.Date(2026, 3, 19, 0, 0, 0, 0, time.UTC), time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC),
-		} {
-			list := func(skip, limit uint32) *apiv1.ListRoleLedgerResponse {
-				return viewstest.Call(
-					server, query.ListRoleLedger,
-					&apiv1.ListRoleLedgerRequest{
-						Level: level, Skip: skip, Limit: limit,
-						Period: &apiv1.EvidencePeriod{CaughtUp: true, AsOf: timestamppb.New(asOf)},
-					},
-				)
-			}
-
-			whole := list(0, 0)
-			for skip := range whole.Total + 1 {
-				for limit := uint32(1); limit <= 3; limit++ {
-					got, want := list(skip, limit), whole.Rows[skip:min(skip+limit, whole.Total)]
-					if got.Total != whole.Total || got.Decisions != whole.Decisions ||
-						!slices.EqualFunc(got.Rows, want, func(a, b *apiv1.LedgerRow) bool { return proto.Equal(a, b) }) {
-						t.Errorf("%s %s from %d: %v, want %v", level, asOf, skip, formatRows(got.Rows), formatRows(want))
-					}
-					comparedRows += len(want)
-				}
-			}
-		}
-	}
-
-	if comparedRows < 50 {
-		t.Errorf("compared %d rows, want at least 50", comparedRows)
+	for filter, want := range map[string]uint32{"": 4, "none": 1, "consultative": 2, "other": 0, "counted": 3, "left_out": 1} {
+		list := viewstest.Call(server, query.ListEvaluatedDecisions,
+			&apiv1.ListEvaluatedDecisionsRequest{Workspace: "dsm-b", Role: filter, Period: &apiv1.EvidencePeriod{CaughtUp: true}})
+		viewstest.Equal(t, "decisions with the filter "+filter, list.Total, want)
 	}
 }
 
@@ -482,9 +312,4 @@ func TestEvaluatorsDoNotSeePeopleWhoRefuseResearch(t *testing.T) {
 	withoutU1 := slices.DeleteFunc(slices.Clone(before), func(name string) bool { return name == "u1" })
 	viewstest.Equal(t, "parties for evaluators", listParties(true), withoutU1)
 	viewstest.Equal(t, "parties for the group", listParties(false), before)
-
-	ledger := viewstest.Call(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
-		Workspace: "dsm", Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 2, WithRoles: true,
-	})
-	viewstest.Equal(t, "parties in the ledger", parties(ledger.Rows[0].Roles), withoutU1)
 }

@@ -39,17 +39,13 @@ func differenceMessage(
 	return message
 }
 
-func (s *selection) ledgerRow(summary evidence.Aggregate) *apiv1.LedgerRow {
+func ledgerRow(summary evidence.Aggregate) *apiv1.LedgerRow {
 	row := &apiv1.LedgerRow{
 		Key: summary.Key, Included: uint32(summary.Included),
 		Best: string(summary.Best), Worst: string(summary.Worst), Missing: uint32(summary.Missing()),
 		BestDecision: summary.BestDecision, WorstDecision: summary.WorstDecision,
 		Distribution: present.Counts(summary.Distribution), Excluded: present.Counts(summary.Excluded),
 		Reasons: present.Counts(summary.Reasons),
-	}
-
-	if s.Level == apiv1.LedgerLevel_LEDGER_LEVEL_DECISION {
-		row.Role = string(summary.Role)
 	}
 
 	for _, r := range roleOrder {

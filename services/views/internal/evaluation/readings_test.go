@@ -87,7 +87,7 @@ func TestCachedFacts_AnswerOnlyTheirOwnRequest(t *testing.T) {
 		firstPage, firstPageErr := store.WithReader(q.store, q.listHeadlines)(ctx,
 			&apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period, FirstPageOnly: true})
 		ledger, ledgerErr := store.WithReader(q.store, q.listRoleLedger)(ctx,
-			&apiv1.ListRoleLedgerRequest{Workspace: workspace, Period: period, WithDecisions: true})
+			&apiv1.ListRoleLedgerRequest{Workspace: workspace, Period: period})
 		if err := errors.Join(wholeErr, firstPageErr, ledgerErr); err != nil {
 			t.Fatalf("%s in %v: %v", workspace, period, err)
 		}

@@ -1,7 +1,6 @@
 package evaluation
 
 import (
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -10,7 +9,6 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/views/internal/tables"
 )
 
 // signedDepartment answers from a signed file what a local department answers from its tables, in the same values.
@@ -19,6 +17,12 @@ type signedDepartment struct {
 	file *region.Department
 	// counts are the decisions that pass the request's filters.
 	counts []roleCount
+}
+
+// roleCount is the number of a quarter's decisions with one role and reason.
+type roleCount struct {
+	year uint32
+	evidence.Tally
 }
 
 func (s *selection) newSignedDepartment(file *region.Department, excerpt region.Excerpt) *signedDepartment {
@@ -30,7 +34,7 @@ func (s *selection) newSignedDepartment(file *region.Department, excerpt region.
 			}
 
 			d.counts = append(d.counts, roleCount{
-				month: tables.MonthNumber(region.QuarterStart(quarter).UnixMilli()),
+				year:  quarter.Year,
 				Tally: evidence.Tally{Role: role.Role(tally.Role), Reason: role.Reason(tally.Reason), N: int(tally.N)},
 			})
 		}
@@ -38,20 +42,12 @@ func (s *selection) newSignedDepartment(file *region.Department, excerpt region.
 	return d
 }
 
-func (d *signedDepartment) summaries(level evidence.Level) (summaries []evidence.Aggregate) {
-	talliesByKey := map[string][]evidence.Tally{}
+func (d *signedDepartment) summary() evidence.Aggregate {
+	var tallies []evidence.Tally
 	for _, count := range d.counts {
-		key := d.file.ID
-		if level == evidence.ByQuarter {
-			key += "/" + count.quarter()
-		}
-		talliesByKey[key] = append(talliesByKey[key], count.Tally)
+		tallies = append(tallies, count.Tally)
 	}
-
-	for _, key := range slices.Sorted(maps.Keys(talliesByKey)) {
-		summaries = append(summaries, evidence.OverTallies(key, talliesByKey[key], anyNumber))
-	}
-	return summaries
+	return evidence.OverTallies(d.file.ID, tallies, anyNumber)
 }
 
 func (d *signedDepartment) addSurveyFacts(facts *evidence.Department) {

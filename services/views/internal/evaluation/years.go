@@ -39,7 +39,7 @@ func (q *Queries) listYears(
 func (s *selection) yearsWithDecisions(ctx context.Context, d department) (years []uint32, err error) {
 	if d.signed != nil {
 		for _, count := range d.signed.counts {
-			years = append(years, uint32(count.month/12))
+			years = append(years, count.year)
 		}
 		return years, nil
 	}

@@ -6,7 +6,7 @@
 /* eslint-disable */
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
-import type { DecisionRolesJson, OriginJson, ProofJson } from "./roles_pb";
+import type { OriginJson, ProofJson } from "./roles_pb";
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
 import type { OutcomeChangeJson } from "../../event/v1/comparison_pb";
@@ -127,7 +127,7 @@ export declare type EvidencePeriodJson = {
 };
 
 /**
- * ListRoleLedgerRequest asks for aggregated roles.
+ * ListRoleLedgerRequest asks for each department's counts of roles.
  *
  * @generated from message tavolo.api.v1.ListRoleLedgerRequest
  */
@@ -187,50 +187,6 @@ export declare type ListRoleLedgerRequestJson = {
    * @generated from field: tavolo.event.v1.SessionKind kind = 8;
    */
   kind?: SessionKindJson;
-
-  /**
-   * The level of aggregation.
-   *
-   * @generated from field: tavolo.api.v1.LedgerLevel level = 9;
-   */
-  level?: LedgerLevelJson;
-
-  /**
-   * Returns the ids of the decisions in each aggregate.
-   *
-   * @generated from field: bool with_decisions = 12;
-   */
-  withDecisions?: boolean;
-
-  /**
-   * Maximum number of rows. 0: all rows. With a limit, LEDGER_LEVEL_DECISION returns the latest decisions first.
-   *
-   * @generated from field: uint32 limit = 13;
-   */
-  limit?: number;
-
-  /**
-   * Number of rows to skip, for the next page.
-   *
-   * @generated from field: uint32 skip = 14;
-   */
-  skip?: number;
-
-  /**
-   * Only at LEDGER_LEVEL_DECISION and with a limit of at most 100: returns question, outcome and all roles of each
-   * decision.
-   *
-   * @generated from field: bool with_roles = 15;
-   */
-  withRoles?: boolean;
-
-  /**
-   * Only at LEDGER_LEVEL_DECISION: filters the decisions by role, which is none, consultative, decisive or other.
-   * "counted": those that have any counted role. "left_out": the excluded ones. Empty: all.
-   *
-   * @generated from field: string role = 16;
-   */
-  role?: string;
 };
 
 /**
@@ -275,7 +231,7 @@ export declare type ListRoleLedgerResponseJson = {
   decisions?: number;
 
   /**
-   * Number of rows without limit and skip.
+   * Number of rows.
    *
    * @generated from field: uint32 total = 7;
    */
@@ -305,25 +261,17 @@ export declare type ListRoleLedgerResponseJson = {
 };
 
 /**
- * LedgerRow is one aggregate.
+ * LedgerRow counts the roles in one department's decisions.
  *
  * @generated from message tavolo.api.v1.LedgerRow
  */
 export declare type LedgerRowJson = {
   /**
-   * Identifies the aggregate: workspace, workspace/initiative, workspace/session, workspace/decision or
-   * workspace/2026-Q1.
+   * Id of the workspace.
    *
    * @generated from field: string key = 1;
    */
   key?: string;
-
-  /**
-   * Only at LEDGER_LEVEL_DECISION: the role.
-   *
-   * @generated from field: string role = 2;
-   */
-  role?: string;
 
   /**
    * The highest role.
@@ -368,13 +316,6 @@ export declare type LedgerRowJson = {
   reasons?: { [key: string]: number };
 
   /**
-   * Only with with_decisions: the decisions, as workspace/id.
-   *
-   * @generated from field: repeated string decisions = 9;
-   */
-  decisions?: string[];
-
-  /**
    * Share of each role among the included ones, in the order decisive, consultative, none, other.
    *
    * @generated from field: repeated tavolo.api.v1.LedgerShare shares = 11;
@@ -394,13 +335,6 @@ export declare type LedgerRowJson = {
    * @generated from field: string worst_decision = 13;
    */
   worstDecision?: string;
-
-  /**
-   * Only with with_roles: the decision with all roles.
-   *
-   * @generated from field: tavolo.api.v1.DecisionRoles roles = 14;
-   */
-  roles?: DecisionRolesJson;
 
   /**
    * Number of decisions excluded because the record does not say who took part.
@@ -1712,13 +1646,6 @@ export declare type ShareDifferenceJson = {
    */
   second?: TableShareJson;
 };
-
-/**
- * LedgerLevel is the level at which roles are aggregated.
- *
- * @generated from enum tavolo.api.v1.LedgerLevel
- */
-export declare type LedgerLevelJson = "LEDGER_LEVEL_UNSPECIFIED" | "LEDGER_LEVEL_DECISION" | "LEDGER_LEVEL_SESSION" | "LEDGER_LEVEL_INITIATIVE" | "LEDGER_LEVEL_WORKSPACE" | "LEDGER_LEVEL_QUARTER";
 
 /**
  * EvidenceService returns what evaluators read of the record. "Users" are the people who use the mental health

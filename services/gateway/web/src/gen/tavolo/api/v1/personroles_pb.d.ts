@@ -8,7 +8,6 @@ import type { EvidencePeriodJson } from "./evidence_pb";
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
-import type { MatterJson } from "../../event/v1/decision_pb";
 
 /**
  * ListPersonRolesRequest asks for the roles of the people of one department.
@@ -113,13 +112,6 @@ export declare type ListPersonRolesResponseJson = {
    * @generated from field: uint32 decisions_withheld = 7;
    */
   decisionsWithheld?: number;
-
-  /**
-   * The service users alone, by initiative and number. Empty: there are none, or the reader may not know.
-   *
-   * @generated from field: repeated tavolo.api.v1.UserRoles users = 850;
-   */
-  users?: UserRolesJson[];
 };
 
 /**
@@ -197,96 +189,5 @@ export declare type PersonRolesJson = {
    * @generated from field: uint32 missed = 10;
    */
   missed?: number;
-};
-
-/**
- * UserRoles counts one service user's roles in the decisions of one initiative, over the whole period.
- *
- * @generated from message tavolo.api.v1.UserRoles
- */
-export declare type UserRolesJson = {
-  /**
-   * Id of the initiative.
-   *
-   * @generated from field: string initiative = 1;
-   */
-  initiative?: string;
-
-  /**
-   * The person's number in the initiative, as in PersonRoles.
-   *
-   * @generated from field: uint32 number = 2;
-   */
-  number?: number;
-
-  /**
-   * Number of meetings that the person attended.
-   *
-   * @generated from field: uint32 meetings = 3;
-   */
-  meetings?: number;
-
-  /**
-   * One entry for each matter on which the initiative decided.
-   *
-   * @generated from field: repeated tavolo.api.v1.MatterRoles matters = 4;
-   */
-  matters?: MatterRolesJson[];
-};
-
-/**
- * MatterRoles counts a person's roles in the decisions on one matter. The fields are those of PersonRoles.
- *
- * @generated from message tavolo.api.v1.MatterRoles
- */
-export declare type MatterRolesJson = {
-  /**
-   * The matter. Unset: decisions whose matter is unknown, and requests to other bodies.
-   *
-   * @generated from field: tavolo.event.v1.Matter matter = 1;
-   */
-  matter?: MatterJson;
-
-  /**
-   * Number of decisions with a decisive role.
-   *
-   * @generated from field: uint32 decisive = 2;
-   */
-  decisive?: number;
-
-  /**
-   * Number of those with a consultative role.
-   *
-   * @generated from field: uint32 consultative = 3;
-   */
-  consultative?: number;
-
-  /**
-   * Number of those without a role.
-   *
-   * @generated from field: uint32 none = 4;
-   */
-  none?: number;
-
-  /**
-   * Number of those whose record does not show the role.
-   *
-   * @generated from field: uint32 other = 5;
-   */
-  other?: number;
-
-  /**
-   * Number of those in which the person took no part.
-   *
-   * @generated from field: uint32 missed = 6;
-   */
-  missed?: number;
-
-  /**
-   * Number of further decisions, in which the person took part and which are questioned.
-   *
-   * @generated from field: uint32 questioned = 7;
-   */
-  questioned?: number;
 };
 
