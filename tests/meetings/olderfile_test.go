@@ -88,7 +88,7 @@ func TestEditedOlderFileBringsNoErasedNameBack(t *testing.T) {
 	MustCallAs[apiv1.ForgetPersonResponse](e.operator, &apiv1.ForgetPersonRequest{
 		Workspace: DSM, Initiative: Orari, Participant: e.ids["Teodora"], Reason: "Lo chiede", AtOnce: true,
 	})
-	Until(t, "the name has left the file", func() bool { return !strings.Contains(e.exported(session), "Teodora") })
+	Until(t, "Teodora is erased", func() bool { return FindParticipant(e.operator.Initiative(), e.ids["Teodora"]).Forgotten })
 
 	older := strings.Replace(namesTeodora, ", name: Teodora", "", 1) // the list must not name an erased person
 	for _, oldNew := range [][]string{
