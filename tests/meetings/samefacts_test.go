@@ -329,6 +329,7 @@ func expectSquares(t *testing.T, reader, part string, decisions []drawnDecision,
 	signs := map[string]string{
 		"done": " sign-done", "followed": " sign-done", "done in part": " sign-in-part", "not recorded as done": " sign-waiting",
 		"without an answer": " sign-overdue", "overdue": " sign-overdue", "not followed": " sign-stopped", "refused": " sign-stopped",
+		"did not pass": " sign-dropped",
 	}
 	want, got := map[string]int{}, map[string]int{}
 	for _, decision := range decisions {
@@ -424,8 +425,8 @@ func expectOneOpenTable(t *testing.T, page string, departments []*drawnDepartmen
 // row returns a pattern for the department's row in the terminal's second table, with anything but another number between its cells.
 func (d *drawnDepartment) row() string {
 	name := d.id
-	if waiting := d.sent - d.answered; waiting > 0 {
-		name += fmt.Sprintf(`\D+%d requests? \w+ still waiting\D+\d+ months for an answer`, waiting)
+	if d.sent > d.answered {
+		name += `\D+` + d.waits()
 	}
 	cells := []string{name, fmt.Sprintf("%d of %d", d.users, d.people), fmt.Sprintf(`%d of %d(\D+Passed: \d+)?`, d.proposed, d.items)}
 	return strings.Join(append(cells, d.cells(), fmt.Sprintf("Written later: %[1]d of %[1]d", d.items)), `\D+`)

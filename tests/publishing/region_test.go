@@ -228,7 +228,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	version1 := string(ReadFile(t, "../../pkg/figurefiles/testdata/format1.txt"))
 	uploadFigures(t, capital.evaluator, version1, figurefiles.Words(strings.Split(version1, "\n")[1], "it"), http.StatusOK)
 	capital.evaluator.ExpectPage("/report", nil, http.StatusOK,
-		"Includes 5 departments", "Dipartimento Nord", "are not known here")
+		"Includes 3 departments", "2 departments on other machines are not counted here", "Dipartimento Nord", "are not known here")
 	capital.evaluator.ExpectPage("/territory", nil, http.StatusOK, "Dipartimento Nord", "File without matters")
 	RecomputeArchive(t, []byte(capital.evaluator.ExpectPage("/v1/export/tavolo-data.zip?place=nation", nil, http.StatusOK)))
 }
