@@ -150,7 +150,7 @@ var libraryUsers = []struct {
 	reason  string
 }{
 	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus", "tavolo/pkg/natsfiles", "tavolo/tests/systemtest"}, "they run the server, and let it write its files"},
-	{"github.com/klauspost/compress", []string{"tavolo/pkg/natsfiles"}, "the framing of the server's snapshots"},
+	{"github.com/klauspost/compress", []string{"tavolo/pkg/natsfiles", "tavolo/pkg/export"}, "the framing of the server's snapshots, and fast archives"},
 	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/sqlite", "tavolo/examples/projection"}, "SQLite is opened the one right way"},
 	{
 		"github.com/ThreeDotsLabs/watermill",

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"tavolo/internal/locale/italy"
 )
@@ -106,9 +107,10 @@ func formatTime(c *Column, t time.Time) string {
 
 // escapeFormula prefixes an apostrophe to a text that a spreadsheet would otherwise execute as a formula.
 func escapeFormula(text string) string {
-	startsLikeFormula := strings.IndexAny(text, "=+-@\t\r\n＝＋－＠") == 0
-	// A leading apostrophe is doubled, so that a reader can always remove the first one.
-	if startsLikeFormula || strings.HasPrefix(text, "'") {
+	switch first, _ := utf8.DecodeRuneInString(text); first {
+	case '=', '+', '-', '@', '\t', '\r', '\n', '＝', '＋', '－', '＠':
+		return "'" + text
+	case '\'': // it is doubled, so that a reader can always remove the first one
 		return "'" + text
 	}
 	return text

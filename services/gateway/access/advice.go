@@ -16,26 +16,30 @@ func (r Reader) HideAdvice(response proto.Message) {
 	}
 }
 
+var withReasons = &typeSearch{isWanted: func(message protoreflect.MessageDescriptor) bool {
+	return message.Fields().ByName("reason") != nil || message.Fields().ByName("reasons") != nil
+}}
+
 func hideAdvice(message protoreflect.Message) {
 	adopted := protoreflect.ValueOfString(string(role.AdviceAdopted))
 	given := protoreflect.ValueOfString(string(role.AdviceGiven))
+	fields := message.Descriptor().Fields()
 
-	for field, value := range message.Range {
-		switch {
-		case field.Name() == "reason" && value.Equal(adopted):
-			message.Set(field, given)
-		case field.Name() == "reasons" && field.IsMap() && value.Map().Has(adopted.MapKey()):
-			counts := value.Map()
-			sum := counts.Get(adopted.MapKey()).Uint()
-			if counts.Has(given.MapKey()) {
-				sum += counts.Get(given.MapKey()).Uint()
-			}
-			counts.Set(given.MapKey(), protoreflect.ValueOfUint32(uint32(sum)))
-			counts.Clear(adopted.MapKey())
-		}
+	if field := fields.ByName("reason"); field != nil && message.Get(field).Equal(adopted) {
+		message.Set(field, given)
 	}
 
-	for nested := range NestedMessages(message) {
+	if field := fields.ByName("reasons"); field != nil && field.IsMap() && message.Get(field).Map().Has(adopted.MapKey()) {
+		counts := message.Mutable(field).Map()
+		sum := counts.Get(adopted.MapKey()).Uint()
+		if counts.Has(given.MapKey()) {
+			sum += counts.Get(given.MapKey()).Uint()
+		}
+		counts.Set(given.MapKey(), protoreflect.ValueOfUint32(uint32(sum)))
+		counts.Clear(adopted.MapKey())
+	}
+
+	for nested := range withReasons.nested(message) {
 		hideAdvice(nested)
 	}
 }

@@ -31,6 +31,10 @@ func pseudonym(number uint32) string {
 	return "persona " + strconv.Itoa(int(number))
 }
 
+var withNumbers = &typeSearch{isWanted: func(message protoreflect.MessageDescriptor) bool {
+	return message.Fields().ByName("number") != nil
+}}
+
 // addNumbersOfRows adds the people of a response about a whole department, whose rows state their numbers.
 func addNumbersOfRows(message protoreflect.Message, numbers map[string]uint32) {
 	switch message.Interface().(type) {
@@ -41,7 +45,7 @@ func addNumbersOfRows(message protoreflect.Message, numbers map[string]uint32) {
 		return
 	}
 
-	for nested := range NestedMessages(message) {
+	for nested := range withNumbers.nested(message) {
 		addNumbersOfRows(nested, numbers)
 	}
 }

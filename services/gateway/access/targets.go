@@ -45,20 +45,23 @@ func appendTargets(targets []InitiativeRef, message protoreflect.Message) []Init
 func NestedMessages(message protoreflect.Message) iter.Seq[protoreflect.Message] {
 	return func(yield func(protoreflect.Message) bool) {
 		message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
-			switch {
-			case field.Message() == nil || field.IsMap():
-			case field.IsList():
-				for i := range value.List().Len() {
-					if !yield(value.List().Get(i).Message()) {
-						return false
-					}
-				}
-			default:
-				return yield(value.Message())
-			}
-			return true
+			return field.Message() == nil || field.IsMap() || yieldMessages(field, value, yield)
 		})
 	}
+}
+
+// yieldMessages yields the message of a field, or each one of a list, and reports whether to go on.
+func yieldMessages(field protoreflect.FieldDescriptor, value protoreflect.Value, yield func(protoreflect.Message) bool) bool {
+	if !field.IsList() {
+		return yield(value.Message())
+	}
+
+	for i, list := 0, value.List(); i < list.Len(); i++ {
+		if !yield(list.Get(i).Message()) {
+			return false
+		}
+	}
+	return true
 }
 
 func directTargets(message protoreflect.Message, workspace string) (targets []InitiativeRef) {

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/wording/gaptext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 type languageKey struct{}
@@ -22,7 +23,8 @@ func ForCache(ctx context.Context) context.Context { return context.WithValue(ct
 // TranslateGaps translates a response if ctx comes from ForPage. Only a response from a cache needs this call.
 func TranslateGaps(ctx context.Context, response proto.Message) {
 	lang, isPage := ctx.Value(languageKey{}).(func() string)
-	if isPage {
+	_, hasOnlyIDs := response.(*apiv1.ListEventsResponse) // and most of the messages of an export
+	if isPage && !hasOnlyIDs {
 		gaptext.Translate(response.ProtoReflect(), lang)
 	}
 }

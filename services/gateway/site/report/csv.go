@@ -33,10 +33,15 @@ func downloadCSV(s *tabs.Selection, name string, headings []string, rows [][]str
 	for i, heading := range headings {
 		table.Columns = append(table.Columns, export.Column{Name: "c" + doc.Itoa(i), Labels: export.Labels{It: heading, En: heading}})
 	}
+
+	cellByText := map[string]any{} // most texts repeat, and cleaning one is slow
 	for _, row := range rows {
-		var cells []any
-		for _, text := range row {
-			cells = append(cells, typed.Line(text))
+		cells := make([]any, len(row))
+		for i, text := range row {
+			if cells[i] = cellByText[text]; cells[i] == nil {
+				cells[i] = typed.Line(text)
+				cellByText[text] = cells[i]
+			}
 		}
 		table.Rows = append(table.Rows, cells)
 	}
