@@ -40,6 +40,7 @@ func (c Citation) Name() string {
 	subject := c.Departments[0].Id
 	if c.Table == export.Table3 {
 		subject = strings.ReplaceAll(c.Place, "/", "-") + "-" + c.Table
+		subject = strings.TrimPrefix(subject, wholeCountry+"-") // the country may have departments of only one region
 	}
 	return subject + "-" + italy.Day(c.KnownAt.AsTime()) + "-" + c.Sha256[:8]
 }
