@@ -44,7 +44,8 @@ func Handle[Req, Resp proto.Message](
 			return nil, err
 		}
 
-		return proto.Marshal(response)
+		// The parts of a large response come from separate calls, which must give the same bytes.
+		return proto.MarshalOptions{Deterministic: true}.Marshal(response)
 	}
 
 	return Endpoint{Method: method.Description, Handler: handler}

@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
+	"github.com/nats-io/nuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/storage/failedwrites"
@@ -59,6 +61,9 @@ const (
 	// CodeTooLarge means that the request exceeds MaxPayload and was not sent. The arguments "size" and "most" give its
 	// size and the limit in KiB.
 	CodeTooLarge = "bus/too-large"
+	// CodeResponseTooLarge means that the service executed the request, but its response exceeds MaxResponse, or one
+	// message if the request is no query. Its arguments are those of CodeTooLarge.
+	CodeResponseTooLarge = "bus/response-too-large"
 )
 
 type correlationKey struct{}
@@ -138,7 +143,8 @@ func CaughtUp(ctx context.Context) bool { return ctx.Value(caughtUpKey{}) == tru
 // RequestTimeout if there is none, but never longer than AnswerWithin.
 //
 // If the service rejects the request, the error is the service's *decider.Refusal. Failures of the bus have the code
-// CodeUnavailable, CodeTimeout, CodeInternal or CodeTooLarge. If ctx was cancelled, the error also wraps ctx.Err().
+// CodeUnavailable, CodeTimeout, CodeInternal, CodeTooLarge or CodeResponseTooLarge. If ctx was cancelled, the error also
+// wraps ctx.Err().
 // Publishing on a subject without permission results in CodeTimeout, because the server reports the violation only to
 // the connection's error handler.
 func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto.Message) error {
@@ -184,12 +190,12 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 		send = requestRepeatedly
 	}
 
-	response, err := send(ctx, nc, msg)
+	response, err := requestWhole(ctx, nc, msg, send)
 	if err != nil {
 		return err
 	}
 
-	if err := proto.Unmarshal(response.Data, resp); err != nil {
+	if err := proto.Unmarshal(response, resp); err != nil {
 		return fmt.Errorf("%w: the response on subject %s is not a valid %s message",
 			decider.Refuse(CodeInternal, "service", serviceForSubject(subject)),
 			subject, resp.ProtoReflect().Descriptor().Name())
@@ -199,11 +205,20 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 }
 
 func requestOnce(ctx context.Context, nc *nats.Conn, msg *nats.Msg) (*nats.Msg, error) {
+	if mayCancel(nc, msg.Subject) {
+		id := nuid.Next()
+		msg = withHeader(msg, headerQuery, id)
+		defer func() {
+			if ctx.Err() != nil {
+				_ = nc.Publish(cancelSubject, []byte(id)) // if this is lost, the query ends at its timeout
+			}
+		}()
+	}
+
 	response, err := nc.RequestMsgWithContext(ctx, msg)
 	if errors.Is(err, nats.ErrMaxPayload) {
-		const kiB = 1 << 10
 		tooLarge := decider.Refuse(CodeTooLarge, "service", serviceForSubject(msg.Subject),
-			"size", strconv.Itoa((msg.Size()+kiB-1)/kiB), "most", strconv.Itoa(MaxPayload/kiB))
+			"size", kibibytes(msg.Size()), "most", kibibytes(MaxPayload))
 		return nil, fmt.Errorf("%w: the request exceeds the NATS message size limit and was not sent: %w", tooLarge, err)
 	}
 	if err != nil {
@@ -214,6 +229,13 @@ func requestOnce(ctx context.Context, nc *nats.Conn, msg *nats.Msg) (*nats.Msg, 
 	}
 
 	return response, nil
+}
+
+// withHeader returns a copy of msg, because attempts to send it can overlap.
+func withHeader(msg *nats.Msg, name, value string) *nats.Msg {
+	header := maps.Clone(msg.Header)
+	header.Set(name, value)
+	return &nats.Msg{Subject: msg.Subject, Header: header, Data: msg.Data}
 }
 
 // requestError wraps an error of the NATS client with CodeUnavailable if the request was certainly not delivered, and

@@ -211,7 +211,10 @@ func TestRequest_RefusesTooLargePayload(t *testing.T) {
 	}
 
 	_, err = request(t.Context(), gateway, "cmd.huge", "x")
-	wantCode(t, err, bus.CodeInternal)
+	wantCode(t, err, bus.CodeResponseTooLarge)
+	if want := fmt.Sprint("bytes=", bus.MaxPayload+1); !strings.Contains(log.String(), want) {
+		t.Errorf("log = %q, want it to contain %q", log.String(), want)
+	}
 
 	if line := log.String(); strings.Contains(line, "xxxx") {
 		t.Error("a payload was logged")

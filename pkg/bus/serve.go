@@ -35,9 +35,9 @@ const (
 	maxPendingBytes = 64 << 20
 )
 
-// Handler handles one request. ctx ends when the caller stops waiting, and carries the request's Correlation and
-// Subject. A *decider.Refusal in the returned error's chain is sent to the caller; any other error is logged here
-// and sent as CodeInternal.
+// Handler handles one request. ctx ends at the caller's timeout, and for a query also when the caller has gone. It
+// carries the request's Correlation and Subject. A *decider.Refusal in the returned error's chain is sent to the
+// caller; any other error is logged here and sent as CodeInternal.
 type Handler func(ctx context.Context, data []byte) ([]byte, error)
 
 // Serve starts a service with the given name and semantic version, which handles the subjects in endpoints (wildcards
@@ -50,7 +50,7 @@ type Handler func(ctx context.Context, data []byte) ([]byte, error)
 // is not an inbox is dropped, because a caller could otherwise make this service publish on a subject that the caller
 // may not use.
 func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (stop func(), err error) {
-	s := &dispatcher{nc: nc, name: name, semaphore: make(chan struct{}, Concurrency)}
+	s := &dispatcher{nc: nc, name: name, semaphore: make(chan struct{}, Concurrency), cancellations: newCancellations()}
 	if s.micro, err = micro.AddService(nc, micro.Config{Name: name, Version: version, QueueGroup: name}); err != nil {
 		return nil, fmt.Errorf("bus: register service %s: %w", name, err)
 	}
@@ -66,8 +66,15 @@ func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (s
 		}
 	}
 
+	if name == Views {
+		if s.cancelSubscription, err = nc.Subscribe(cancelSubject, s.cancellations.receive); err != nil {
+			s.stop()
+			return nil, fmt.Errorf("bus: subscribe service %s to subject %s: %w", name, cancelSubject, err)
+		}
+	}
+
 	if err := nc.Flush(); err != nil { // returns when the server has registered the subscriptions
-		_ = s.micro.Stop()
+		s.stop()
 		return nil, fmt.Errorf("bus: wait for NATS to register the subscriptions of service %s: %w", name, err)
 	}
 
@@ -84,6 +91,9 @@ type dispatcher struct {
 	name      string // of the service
 	micro     micro.Service
 	semaphore chan struct{} // holds one token for each running request
+
+	cancellations      *cancellations
+	cancelSubscription *nats.Subscription // nil in a service without queries
 
 	mu       sync.Mutex // guards stopping, and prevents running.Add after stop has begun
 	stopping bool
@@ -140,6 +150,7 @@ type metadata struct {
 	knownSequence        uint64        // event log sequence of the caller's cached response, or 0
 	member               string        // the value of headerMember
 	audience             string        // the value of headerAudience
+	queryID              string        // the value of headerQuery
 	caughtUp             bool
 }
 
@@ -147,7 +158,7 @@ type metadata struct {
 func parseMetadata(r micro.Request) metadata {
 	meta := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), timeout: RequestTimeout}
 	meta.member, meta.audience = r.Headers().Get(headerMember), r.Headers().Get(headerAudience)
-	meta.caughtUp = r.Headers().Get(headerCaughtUp) != ""
+	meta.queryID, meta.caughtUp = r.Headers().Get(headerQuery), r.Headers().Get(headerCaughtUp) != ""
 	if cachedSeq := r.Headers().Get(headerKnownSequence); cachedSeq != "" {
 		meta.knownSequence, _ = strconv.ParseUint(cachedSeq, 10, 64)
 	}
@@ -193,6 +204,12 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (res
 	timeoutCtx, cancel := context.WithTimeout(context.Background(), meta.timeout)
 	defer cancel()
 
+	stopWatching := s.cancellations.watch(meta.queryID, cancel)
+	defer stopWatching()
+	if isCancelled(timeoutCtx) {
+		return nil, decider.Refuse(CodeTimeout, "service", s.name)
+	}
+
 	ctx := requestContext{timeoutCtx, meta}
 	defer func() {
 		if panicValue := recover(); panicValue != nil {
@@ -209,7 +226,7 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (res
 	switch {
 	case err == nil || errors.As(err, &refusal):
 		return response, err
-	case errors.Is(err, context.DeadlineExceeded):
+	case errors.Is(err, context.DeadlineExceeded), isCancelled(ctx):
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
 	case timeoutCtx.Err() != nil: // the timeout can surface as another error, such as a closed transaction
 		slog.Warn("bus: handler ran out of time", "service", s.name, "subject", meta.subject,
@@ -232,15 +249,10 @@ func (s *dispatcher) respond(request micro.Request, data []byte, err error) {
 		writeRefusal(response.Header, refusal)
 	}
 
-	err = s.nc.PublishMsg(response)
-	if errors.Is(err, nats.ErrMaxPayload) {
-		response.Data = nil
-		writeRefusal(response.Header, decider.Refuse(CodeInternal, "service", s.name))
-		err = s.nc.PublishMsg(response)
-	}
-
-	if err != nil {
-		slog.Error("bus: failed to send response", "service", s.name, "subject", request.Subject(), "error", err)
+	s.fit(request, response)
+	if err := s.nc.PublishMsg(response); err != nil {
+		slog.Error("bus: failed to send response", "service", s.name, "subject", request.Subject(),
+			"bytes", len(response.Data), "error", err)
 	}
 }
 
@@ -254,6 +266,9 @@ func (s *dispatcher) stop() {
 	}
 
 	s.running.Wait()
+	if s.cancelSubscription != nil {
+		_ = s.cancelSubscription.Unsubscribe() // fails only if it has ended already
+	}
 	_ = s.nc.Flush() // waits until the server has the last responses; fails only on a closed connection
 }
 
