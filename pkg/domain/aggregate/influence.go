@@ -73,6 +73,7 @@ func EvidencedRole(meeting *Aggregate, load Load, now time.Time) (role.Role, err
 		}
 
 		factsToJudge := role.NewCase(vote.Decision, itemState, meeting.Session, now)
+		factsToJudge.OnlyRoles = true
 		// Rate the role of service users in the strict sense: users whom the department does not employ.
 		if judgement, ok := role.JudgeOf(factsToJudge, role.StrictUsers); ok {
 			roles = append(roles, judgement.Role)

@@ -123,9 +123,9 @@ func (p *Poll) Contract(blocs ...[]int) (playerCount int, playerByVoter []int) {
 
 // Power returns the voting power of the given voters when they vote together. The voters in each of the blocs also vote
 // together, and all others vote independently. Use OutOfReach to test for the error that no proposal can pass.
-func (p *Poll) Power(voters []int, blocs [][]int) (power.Index, error) {
+func (p *Poll) Power(voters []int, blocs [][]int, budget *power.Budget) (power.Index, error) {
 	game, playerByVoter := p.Game(append(slices.Clone(blocs), voters)...)
-	return power.Of(game, playerByVoter[voters[0]])
+	return budget.Banzhaf(game, playerByVoter[voters[0]])
 }
 
 // OutOfReach reports whether an error from Poll.Power means that the rule cannot be met even if all of the poll's

@@ -117,7 +117,7 @@ func TestPower_MatchesCountOfDecisiveVotes(t *testing.T) {
 			}
 		}
 
-		index, err := p.Power(group, nil)
+		index, err := p.Power(group, nil, &power.Budget{Work: power.MaxWork})
 		if decision.OutOfReach(err) {
 			return
 		}
@@ -148,7 +148,7 @@ func TestPower_ReportsRuleOutOfReach(t *testing.T) {
 		{Method: majority, Threshold: votesFor(3)}, {Method: majority, MinMembersFor: 3},
 	} {
 		p := decision.NewPoll(r, []*eventv1.Elector{voter("u1"), voter("u2"), voter("p1", recused)})
-		if _, err := p.Power([]int{0}, nil); !decision.OutOfReach(err) {
+		if _, err := p.Power([]int{0}, nil, &power.Budget{Work: power.MaxWork}); !decision.OutOfReach(err) {
 			t.Errorf("Power under %v with p1 recused = %v, want an out-of-reach error", r, err)
 		}
 	}

@@ -70,8 +70,8 @@ type shapleyMode bool
 const withShapley, withoutShapley shapleyMode = true, false
 
 // newCoalitionCounter validates g and returns a counter for its coalitions (sets of voters). It returns an error if g
-// has too many voters or quotas. The counter gives up after computing maxWork machine words.
-func newCoalitionCounter(g Game, maxWork int, mode shapleyMode) (*coalitionCounter, error) {
+// has too many voters or quotas. The counter gives up when it would exceed budget.
+func newCoalitionCounter(g Game, budget Budget, mode shapleyMode) (*coalitionCounter, error) {
 	if err := g.Validate(); err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func newCoalitionCounter(g Game, maxWork int, mode shapleyMode) (*coalitionCount
 	}
 
 	counter.layoutKeys()
-	counter.polyMath.maxWork = maxWork
+	counter.polyMath.budget, counter.polyMath.tableWords = budget, budget.tableWords()
 	counter.groupPlayers(weights)
 	return counter, nil
 }

@@ -39,7 +39,9 @@ type polynomialMath struct {
 	overflowBits, overflowBias []uint64   // adding overflowBias to a key sets an overflow bit if a sum is too large
 	scratch                    polynomial // memory that addPlayer reuses for its result
 	shiftedKey                 []uint64   // output of the latest call to shiftKey
-	wordsComputed, maxWork     int        // machine words computed so far, a measure of time, and their limit
+	budget                     Budget     // the limits
+	tableWords                 int        // the limit of one polynomial, from budget
+	wordsComputed              int        // machine words computed so far, a measure of time
 	exceeded                   bool       // the memory limit or the work limit was hit, so all results are invalid
 }
 
@@ -57,10 +59,10 @@ func (pm *polynomialMath) count(p polynomial, i int) []big.Word {
 
 func (c polynomial) words() int { return len(c.keys) + len(c.counts) }
 
-// checkWorkLimit sets pm.exceeded if the work ahead would pass pm.maxWork. Work is measured in machine words computed.
+// checkWorkLimit sets pm.exceeded if the work ahead would pass the budget. Work is measured in machine words computed.
 // Callers pass a lower bound, so that a computation that cannot finish is given up early.
 func (pm *polynomialMath) checkWorkLimit(wordsToCompute int) {
-	pm.exceeded = pm.exceeded || pm.wordsComputed+wordsToCompute > pm.maxWork
+	pm.exceeded = pm.exceeded || pm.wordsComputed+wordsToCompute > pm.budget.Work || pm.budget.isStopped()
 }
 
 func (pm *polynomialMath) addWork(newWords int) {
@@ -132,7 +134,7 @@ func (pm *polynomialMath) merge(dst, a, b polynomial, shift []uint64) polynomial
 			j++
 			hasShiftedB = false
 		}
-		pm.exceeded = dst.words() > maxWords
+		pm.exceeded = dst.words() > pm.tableWords
 	}
 
 	return dst
@@ -166,7 +168,7 @@ func (pm *polynomialMath) subsetsOfEqualPlayers(playerKey []uint64, players int)
 		subsetCounts.keys = append(subsetCounts.keys, pm.shiftedKey...)
 		subsetCounts.counts = append(subsetCounts.counts, make([]big.Word, pm.wordsPerCount)...)
 		copy(subsetCounts.counts[len(subsetCounts.counts)-pm.wordsPerCount:], binomial.Bits())
-		pm.exceeded = subsetCounts.words() > maxWords
+		pm.exceeded = subsetCounts.words() > pm.tableWords
 	}
 
 	return subsetCounts
@@ -241,7 +243,7 @@ func (t *termTable) findOrAddTerm(p *polynomial) int {
 	p.keys = append(p.keys, pm.shiftedKey...)
 	p.counts = append(p.counts, make([]big.Word, pm.wordsPerCount)...)
 	t.slots[slot] = int32(newPosition + 1) // 0 marks a free slot
-	pm.exceeded = pm.exceeded || p.words() > maxWords
+	pm.exceeded = pm.exceeded || p.words() > pm.tableWords
 
 	if 2*(newPosition+1) > len(t.slots) { // more than half full: double the table and rehash
 		t.slots = make([]int32, 2*len(t.slots))

@@ -2,6 +2,7 @@ package power
 
 import (
 	"encoding/binary"
+	"slices"
 	"sync"
 )
 
@@ -13,6 +14,23 @@ const (
 	powerIndexBytes = 40
 )
 
+// The memos of a process count one large weighted game at a time, because each can take hundreds of MiB. Counts with
+// MaxWork have a lock of their own, so that a caller in a hurry never waits for one.
+var fullCount, limitedCount sync.Mutex
+
+// mayTakeMuchMemory is false for few players, and for equal votes with a casting vote, whose weights are 2 and 3.
+func mayTakeMuchMemory(g Game) bool {
+	const fewPlayers, smallWeight = 16, 3
+	isHeavy := func(weight int64) bool { return weight > smallWeight }
+	heavyPlayers := 0
+	for _, player := range g.Players {
+		if slices.ContainsFunc(player.Weights, isHeavy) {
+			heavyPlayers++
+		}
+	}
+	return len(g.Players) > fewPlayers && heavyPlayers > 1 // a side that votes as one is a single heavy player
+}
+
 // Memo is a cache of computed voting power. It pays off because a committee usually decides many times with the same
 // rule and members. Callers must not change the results. A Memo is safe for concurrent use; a nil Memo caches nothing.
 type Memo struct {
@@ -22,13 +40,13 @@ type Memo struct {
 	wordsComputed int // in machine words
 }
 
-// memoKey identifies a cached result. It includes the limit of work, so that a call with a low limit never gets the
+// memoKey identifies a cached result. It includes the budget, so that a call with a low limit never gets the
 // result of an earlier call with a high limit.
 type memoKey struct {
 	encodedGame string
 	computation computationKind
 	player      int // index of the voter whose power is cached; 0 if the result covers all voters
-	maxWork     int
+	budget      Budget
 }
 
 // computationKind says which computation a cached result comes from.
@@ -49,13 +67,12 @@ type memoResult struct {
 }
 
 // All returns the voting power of all voters of g. It caches the result.
-func (m *Memo) All(g Game) ([]Index, error) { return m.AllWithin(g, MaxWork) }
+func (m *Memo) All(g Game) ([]Index, error) { return m.AllWithin(g, Budget{Work: MaxWork}) }
 
-// AllWithin returns the voting power of all voters of g, within a work limit. It returns power/too-large if it would
-// have to compute more than maxWork machine words.
-func (m *Memo) AllWithin(g Game, maxWork int) ([]Index, error) {
-	result := m.lookup(g, memoKey{computation: kindPowerOfAll, maxWork: maxWork}, func() (r memoResult) {
-		r.indices, r.wordsComputed, r.err = computePowerOfAll(g, maxWork)
+// AllWithin returns the voting power of all voters of g, or power/too-large if that exceeds budget.
+func (m *Memo) AllWithin(g Game, budget Budget) ([]Index, error) {
+	result := m.lookup(g, memoKey{computation: kindPowerOfAll, budget: budget}, func() (r memoResult) {
+		r.indices, r.wordsComputed, r.err = computePowerOfAll(g, budget, withShapley)
 		return r
 	})
 
@@ -63,11 +80,11 @@ func (m *Memo) AllWithin(g Game, maxWork int) ([]Index, error) {
 }
 
 // BanzhafWithin returns the voting power of one voter. It leaves Index.Shapley nil, which makes a large weighted game
-// many times cheaper. It returns power/too-large if it would have to compute more than maxWork machine words.
-func (m *Memo) BanzhafWithin(g Game, player, maxWork int) (Index, error) {
-	key := memoKey{computation: kindBanzhafOfOne, player: player, maxWork: maxWork}
+// many times cheaper. It returns power/too-large if it would exceed budget.
+func (m *Memo) BanzhafWithin(g Game, player int, budget Budget) (Index, error) {
+	key := memoKey{computation: kindBanzhafOfOne, player: player, budget: budget}
 	result := m.lookup(g, key, func() memoResult {
-		powerIndex, wordsComputed, err := computePowerOfOne(g, player, maxWork, withoutShapley)
+		powerIndex, wordsComputed, err := computePowerOfOne(g, player, budget, withoutShapley)
 		return memoResult{indices: []Index{powerIndex}, wordsComputed: wordsComputed, err: err}
 	})
 
@@ -78,7 +95,7 @@ func (m *Memo) BanzhafWithin(g Game, player, maxWork int) (Index, error) {
 // maxWork machine words, and returns Unknown for the remaining voters. That is rare, even if g is too large to compute
 // the voters' exact power. It returns the errors of [Game.Validate].
 func (m *Memo) Verdicts(g Game, maxWork int) ([]Verdict, error) {
-	result := m.lookup(g, memoKey{computation: kindHasAnyPower, maxWork: maxWork}, func() (r memoResult) {
+	result := m.lookup(g, memoKey{computation: kindHasAnyPower, budget: Budget{Work: maxWork}}, func() (r memoResult) {
 		if r.err = g.Validate(); r.err == nil {
 			r.verdicts, r.wordsComputed = findVerdicts(g, maxWork)
 		}
@@ -107,15 +124,23 @@ func (m *Memo) lookup(g Game, key memoKey, compute func() memoResult) memoResult
 	}
 
 	key.encodedGame = cacheKey(g)
-	m.mu.Lock()
-	result, isCached := m.results[key]
-	m.mu.Unlock()
-
-	if isCached {
+	if result, isCached := m.cached(key); isCached {
 		return result
 	}
+	if mayTakeMuchMemory(g) {
+		turn := &limitedCount
+		if key.budget.Work == MaxWork {
+			turn = &fullCount
+		}
+		turn.Lock()
+		defer turn.Unlock()
 
-	result = compute()
+		if result, isCached := m.cached(key); isCached {
+			return result
+		}
+	}
+
+	result := compute()
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -129,6 +154,13 @@ func (m *Memo) lookup(g Game, key memoKey, compute func() memoResult) memoResult
 	m.results[key] = result
 	m.wordsComputed += result.wordsComputed
 	return result
+}
+
+func (m *Memo) cached(key memoKey) (result memoResult, isCached bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	result, isCached = m.results[key]
+	return result, isCached
 }
 
 // cacheKey writes each list's length before the list, so that different games get different keys.

@@ -247,7 +247,7 @@ func (s *powerlessSearch) countSwings(maxWork int) {
 		return
 	}
 
-	counter, err := newCoalitionCounter(s.game, maxWork-s.wordsComputed, withoutShapley)
+	counter, err := newCoalitionCounter(s.game, Budget{Work: maxWork - s.wordsComputed}, withoutShapley)
 	if err != nil {
 		return
 	}

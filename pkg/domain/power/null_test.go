@@ -25,7 +25,7 @@ func TestNullPlayersAndDictatorsAgreeWithTheCount(t *testing.T) {
 			if got := verdicts[player]; got == power.Unknown || (got == power.Powerless) != index.Null() {
 				t.Fatalf("player %d: got the verdict %d, want one that agrees with %v swings", player, got, index.Swings)
 			}
-			got, err := memo.BanzhafWithin(g, player, power.MaxWork)
+			got, err := memo.BanzhafWithin(g, player, power.Budget{Work: power.MaxWork})
 			if err != nil || got.Swings.Cmp(index.Swings) != 0 || got.Winning.Cmp(index.Winning) != 0 {
 				t.Fatalf("BanzhafWithin(%d) = %v, %v; want the swings and winning coalitions of %v", player, got, err, index)
 			}
@@ -111,7 +111,7 @@ func TestMemo_RefusesBeyondTheGivenWork(t *testing.T) {
 	var memo power.Memo
 	g := withOverallMajority(constituencies(6, 6), oneToTen)
 	for range 2 { // the second time, the memo has the result of the full count
-		_, err := memo.AllWithin(g, 10)
+		_, err := memo.AllWithin(g, power.Budget{Work: 10})
 		if refusal, ok := errors.AsType[*power.Error](err); !ok || refusal.Code != power.CodeTooLarge {
 			t.Errorf("AllWithin 10 words: got %v, want %s", err, power.CodeTooLarge)
 		}

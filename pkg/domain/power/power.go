@@ -1,8 +1,8 @@
 // Package power computes exact voting power: how often a vote can change the result under a given rule.
 //
 // A right to vote is not always power: with weighted votes, one person's vote may never change a result. The package
-// counts without floating point, so that a power of 0 is certain. It computes the power of one player ([Of]) and of
-// all players ([All]), by these measures:
+// counts without floating point, so that a power of 0 is certain. It computes the power of one player ([Budget.Banzhaf])
+// and of all players ([All]), by these measures:
 //
 //   - Penrose-Banzhaf: of all the ways the others may vote yes or no, in how many does this vote decide
 //     (Penrose 1946, Banzhaf 1965)? The absolute index compares rules with each other; [Normalised] compares people
@@ -51,7 +51,7 @@ type Index struct {
 	// decides when all others toss fair coins (Penrose 1946, Banzhaf 1965).
 	Banzhaf *big.Rat
 	// Shapley is the Shapley-Shubik index, in [0,1]; the indices of all players sum to 1 (Shapley & Shubik 1954). It is
-	// nil in the result of [Memo.BanzhafWithin].
+	// nil in the result of [Memo.BanzhafWithin] and [Budget.Banzhaf], and where a [Budget] omits it.
 	Shapley *big.Rat
 }
 
@@ -72,16 +72,9 @@ func (index Index) Initiate() *big.Rat {
 
 func powerOfTwo(n int) *big.Int { return new(big.Int).Lsh(big.NewInt(1), uint(n)) }
 
-// Of returns the voting power of g.Players[player], including the Shapley-Shubik index. It returns the errors of
-// [Game.Validate], power/no-such-player, power/too-large or power/too-many-conditions.
-func Of(g Game, player int) (Index, error) {
-	powerIndex, _, err := computePowerOfOne(g, player, MaxWork, withShapley)
-	return powerIndex, err
-}
-
 // computePowerOfOne computes the voting power of one voter. It also returns the work done, in machine words computed,
-// and gives up if that exceeds maxWork.
-func computePowerOfOne(g Game, player, maxWork int, mode shapleyMode) (powerIndex Index, work int, err error) {
+// and gives up if that exceeds budget.
+func computePowerOfOne(g Game, player int, budget Budget, mode shapleyMode) (powerIndex Index, work int, err error) {
 	if err := g.Validate(); err != nil {
 		return Index{}, 0, err
 	}
@@ -89,7 +82,7 @@ func computePowerOfOne(g Game, player, maxWork int, mode shapleyMode) (powerInde
 		return Index{}, 0, err
 	}
 
-	counter, err := newCoalitionCounter(g, maxWork, mode)
+	counter, err := newCoalitionCounter(g, budget, mode)
 	if err != nil {
 		return Index{}, 0, err
 	}
@@ -101,16 +94,17 @@ func computePowerOfOne(g Game, player, maxWork int, mode shapleyMode) (powerInde
 }
 
 // All returns the voting power of all voters, in the order of g.Players. Voters with the same weights are computed once
-// and share the same big numbers. It can fail in the same ways as the function [Of].
+// and share the same big numbers. It returns the errors of [Game.Validate], power/too-large or
+// power/too-many-conditions.
 func All(g Game) ([]Index, error) {
-	powerIndices, _, err := computePowerOfAll(g, MaxWork)
+	powerIndices, _, err := computePowerOfAll(g, Budget{Work: MaxWork}, withShapley)
 	return powerIndices, err
 }
 
 // computePowerOfAll computes the voting power of every voter. It also returns the work done, in machine words computed,
-// and gives up if that exceeds maxWork. Voters with equal weights form a class, whose power is computed only once.
-func computePowerOfAll(g Game, maxWork int) (powerIndices []Index, work int, err error) {
-	counter, err := newCoalitionCounter(g, maxWork, withShapley)
+// and gives up if that exceeds budget. Voters with equal weights form a class, whose power is computed only once.
+func computePowerOfAll(g Game, budget Budget, mode shapleyMode) (powerIndices []Index, work int, err error) {
+	counter, err := newCoalitionCounter(g, budget, mode)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -118,7 +112,7 @@ func computePowerOfAll(g Game, maxWork int) (powerIndices []Index, work int, err
 	powerIndices = make([]Index, len(g.Players))
 	for _, group := range counter.groups {
 		factors := counter.factorsFor(group)
-		// Give up early if the loop below would exceed maxWork: it reads factors.related once for each class.
+		// Give up early if the loop below would exceed the budget: it reads factors.related once for each class.
 		counter.polyMath.checkWorkLimit(len(group.classes) * factors.related.words())
 
 		for _, class := range group.classes {

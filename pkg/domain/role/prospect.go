@@ -2,6 +2,7 @@ package role
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"math/big"
 	"slices"
@@ -56,26 +57,74 @@ type Prospect struct {
 	Alternatives []Alternative
 }
 
+// CodePreviewTooLarge refuses a preview that exceeds its budget.
+const CodePreviewTooLarge = "role/preview-too-large"
+
+// Rows selects the parts of a Prospect. The rows of single people cost far more than those of groups.
+type Rows int
+
+// Each value includes the rows of the values before it.
+const (
+	GroupRows Rows = iota
+	GroupRowsAndAlternatives
+	AllRows
+)
+
+// QueryBudget returns the budget of a preview for which a person waits: about a second, and 50 MiB of memory.
+func QueryBudget(stop <-chan struct{}) power.Budget {
+	return power.Budget{Work: 1 << 27, TableBytes: 8 << 20, MayOmitShapley: true, Stop: stop}
+}
+
 // PreviewPower previews the voting power that a rule would give to each person (Prospect.Seats) and each group
 // (Prospect.Groups). It returns an error if these electors could never fulfil the rule. An electorate without voters is
 // valid if it has advisers.
 func PreviewPower(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, error) {
+	return PreviewPowerWithin(rule, electors, AllRows, power.Budget{Work: power.MaxWork})
+}
+
+// PreviewPowerWithin is like PreviewPower, but returns CodePreviewTooLarge if the selected rows together exceed budget.
+// A choice among options heeds only budget.Stop, and omits the rows that exceed maxPowerSteps.
+func PreviewPowerWithin(
+	rule *eventv1.Rule, electors []*eventv1.Elector, rows Rows, budget power.Budget,
+) (*Prospect, error) {
 	err := decision.CheckRule(rule, electors)
 	hasAdvisersButNoVoters := decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, isAdviser)
 	if err != nil && !hasAdvisersButNoVoters {
 		return nil, err
 	}
 
-	plannedVote := caseBeforeVote(rule, electors)
+	preview, err := caseBeforeVote(rule, electors, &budget).preview(rows)
+	if refusal, ok := errors.AsType[*power.Error](err); ok &&
+		(refusal.Code == power.CodeTooLarge || refusal.Code == power.CodeTooManyConditions) {
+		return nil, decider.Refuse(CodePreviewTooLarge)
+	}
+	return preview, err
+}
+
+// plannedVote is a vote that has not begun, with the budget for its preview.
+type plannedVote struct {
+	*Case
+	budget *power.Budget
+
+	// These caches are filled on first use.
+	indexByPlayer []power.Index
+	seatByKind    map[voterKind]Seat // in a choice among options
+}
+
+func (c *plannedVote) preview(rows Rows) (*Prospect, error) {
 	preview := &Prospect{}
-	peopleAndGroups := plannedVote.Parties()
-	if plannedVote.isMultiOption() { // groups come first, because the work limit may not be enough for everyone
+	peopleAndGroups := c.Parties()
+	if c.isMultiOption() { // groups come first, because the work limit may not be enough for everyone
 		peopleAndGroups = slices.Clone(peopleAndGroups)
 		slices.SortStableFunc(peopleAndGroups, groupsFirst)
 	}
 
 	for _, personOrGroup := range peopleAndGroups {
-		votingPower, ok, err := plannedVote.previewPower(personOrGroup)
+		if !personOrGroup.Group && rows < AllRows {
+			continue
+		}
+
+		votingPower, ok, err := c.previewPower(personOrGroup)
 		if err != nil {
 			return nil, err
 		}
@@ -88,20 +137,25 @@ func PreviewPower(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, e
 		} else {
 			preview.Seats = append(preview.Seats, votingPower)
 		}
-		if personOrGroup.Who == StrictUsers && !plannedVote.isMultiOption() {
-			preview.Alternatives = betterRulesForUsers(rule, electors, personOrGroup)
+		if personOrGroup.Who == StrictUsers && !c.isMultiOption() && rows >= GroupRowsAndAlternatives {
+			if preview.Alternatives, err = c.betterRulesForUsers(personOrGroup, votingPower); err != nil {
+				return nil, err
+			}
 		}
 	}
 
 	return preview, nil
 }
 
-func caseBeforeVote(rule *eventv1.Rule, electors []*eventv1.Elector) *Case {
+func caseBeforeVote(rule *eventv1.Rule, electors []*eventv1.Elector, budget *power.Budget) *plannedVote {
 	d := &decision.State{Charter: &eventv1.Charter{Rule: rule}, Electors: electors}
 	if decision.AmongOptions(rule.GetMethod()) {
 		d.Options = make([]decision.Option, rule.Options)
 	}
-	return NewCase(d, nil, nil, time.Time{})
+
+	c := NewCase(d, nil, nil, time.Time{})
+	c.Stop = budget.Stop
+	return &plannedVote{Case: c, budget: budget}
 }
 
 func isAdviser(e *eventv1.Elector) bool {
@@ -126,7 +180,7 @@ func adviserPower(party Party) Seat {
 
 // previewPower returns a preview row (a Seat) with the voting power that a person or a group would have. ok is false if
 // no member votes or advises, or if the power is too expensive to compute. A bloc is a set of people who vote together.
-func (c *Case) previewPower(party Party) (previewRow Seat, ok bool, err error) {
+func (c *plannedVote) previewPower(party Party) (previewRow Seat, ok bool, err error) {
 	poll := c.poll()
 	var voters []int
 	for _, id := range party.Members {
@@ -150,11 +204,11 @@ func (c *Case) previewPower(party Party) (previewRow Seat, ok bool, err error) {
 
 	previewRow = Seat{Who: party.Who, Voters: len(voters)}
 	if !party.Group {
-		previewRow.Index, err = c.personPower(voters[0])
+		previewRow.Index, err = c.previewPersonPower(voters[0])
 		return previewRow, true, err
 	}
 
-	previewRow.Index, err = poll.Power(voters, c.blocs())
+	previewRow.Index, err = poll.Power(voters, c.blocs(), c.budget)
 	if err != nil {
 		return previewRow, true, err
 	}
@@ -169,21 +223,42 @@ func (c *Case) previewPower(party Party) (previewRow Seat, ok bool, err error) {
 
 	// Add each other constituency to the sets of voters who vote together. The map's random order has no effect.
 	blocs := slices.AppendSeq(slices.Clone(c.blocs()), maps.Values(othersByConstituency))
-	powerAmongBlocs, err := poll.Power(voters, blocs)
+	powerAmongBlocs, err := poll.Power(voters, blocs, c.budget)
 	previewRow.AmongBlocs = &powerAmongBlocs
 	return previewRow, true, err
+}
+
+func (c *plannedVote) previewPersonPower(voter int) (_ power.Index, err error) {
+	game := c.electorateGame()
+	if c.indexByPlayer == nil {
+		if c.indexByPlayer, err = c.budget.All(game.Game); err != nil {
+			return power.Index{}, err
+		}
+	}
+	return c.indexByPlayer[game.playerOf[voter]], nil
 }
 
 // previewMultiOptionPower returns a preview row (a Seat) with the voting power of party, a person or a group, in a vote
 // among several options. voters are the party's members with a vote. Index assumes that the other voters vote
 // independently. AmongBlocs, set only for a group, assumes that each other stakeholder group votes as a bloc.
-func (c *Case) previewMultiOptionPower(party Party, voters []int) Seat {
+func (c *plannedVote) previewMultiOptionPower(party Party, voters []int) Seat {
+	kind := c.voterKinds()[voters[0]]
+	if previewRow, isCached := c.seatByKind[kind]; isCached && !party.Group {
+		previewRow.Who = party.Who
+		return previewRow
+	}
+	if c.powerSteps > maxPowerSteps {
+		return Seat{}
+	}
+
+	c.powerSteps += preparationStepsPerVoter * len(c.poll().Voters)
 	powerAmongIndividuals := c.powerAmongOptions(voters)
 	previewRow := Seat{
 		Who: party.Who, Voters: len(voters), AmongOptions: true,
 		Index: banzhafOnlyIndex(powerAmongIndividuals.share), Estimated: powerAmongIndividuals.estimated,
 	}
 	if !party.Group {
+		putLazily(&c.seatByKind, kind, previewRow)
 		return previewRow
 	}
 
@@ -199,12 +274,8 @@ func (c *Case) previewMultiOptionPower(party Party, voters []int) Seat {
 // betterRulesForUsers returns the common voting rules that would give service users more voting power than the current
 // rule, the best first. It compares their power when every other stakeholder group votes together (AmongBlocs). Their
 // power among independent voters (Index) breaks ties in the order.
-func betterRulesForUsers(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) []Alternative {
-	usersPowerNow, ok, err := caseBeforeVote(rule, electors).previewPower(users)
-	if !ok || err != nil {
-		return nil
-	}
-
+func (c *plannedVote) betterRulesForUsers(users Party, usersPowerNow Seat) ([]Alternative, error) {
+	rule, electors := c.Decision.Charter.Rule, c.Decision.Electors
 	if usersPowerNow.Voters == 0 { // service users only advise, so any better rule must give them a vote
 		electors = withVotesForAdvisers(rule, electors)
 	}
@@ -214,7 +285,10 @@ func betterRulesForUsers(rule *eventv1.Rule, electors []*eventv1.Elector, users 
 		if proto.Equal(candidate.Rule, rule) || decision.CheckRule(candidate.Rule, electors) != nil {
 			continue
 		}
-		newPower, ok, err := caseBeforeVote(candidate.Rule, electors).previewPower(users)
+		newPower, ok, err := caseBeforeVote(candidate.Rule, electors, c.budget).previewPower(users)
+		if isTooLarge(err) { // a shorter list would say that no such rule is better
+			return nil, err
+		}
 		if !ok || err != nil {
 			continue
 		}
@@ -229,7 +303,7 @@ func betterRulesForUsers(rule *eventv1.Rule, electors []*eventv1.Elector, users 
 			b.Users.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf))
 	})
 
-	return rulesWithMorePower
+	return rulesWithMorePower, nil
 }
 
 func commonRules() []Alternative {

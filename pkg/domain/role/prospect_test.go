@@ -7,6 +7,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -185,10 +186,15 @@ func TestLookAhead_MatchesSeparatePowerCounts(t *testing.T) {
 	}
 
 	poll := decision.NewPoll(simpleMajority, electors)
+	game, playerOf := poll.Game()
+	indices, err := power.All(game)
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, s := range p.Seats {
-		alone, err := poll.Power([]int{poll.Index(s.Who)}, nil)
-		if err != nil || s.Index.Banzhaf.Cmp(alone.Banzhaf) != 0 || s.Index.Shapley.Cmp(alone.Shapley) != 0 {
-			t.Errorf("%s: power %v and %v, want %v and %v (%v)", s.Who, s.Index.Banzhaf, s.Index.Shapley, alone.Banzhaf, alone.Shapley, err)
+		alone := indices[playerOf[poll.Index(s.Who)]]
+		if s.Index.Banzhaf.Cmp(alone.Banzhaf) != 0 || s.Index.Shapley.Cmp(alone.Shapley) != 0 {
+			t.Errorf("%s: power %v and %v, want %v and %v", s.Who, s.Index.Banzhaf, s.Index.Shapley, alone.Banzhaf, alone.Shapley)
 		}
 	}
 

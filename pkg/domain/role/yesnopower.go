@@ -30,6 +30,9 @@ const (
 	powerlessSearchLimit = 1 << 26
 )
 
+// patientBudget limits a figure of power if the caller can wait. Only a count on which a role depends gets larger tables.
+var patientBudget = power.Budget{Work: power.MaxWork, TableBytes: 16 << 20}
+
 // yesNoGame is a yes/no vote in the form that package power analyses. Each voter is a player, except that a bloc of
 // voters who vote alike is a single player.
 type yesNoGame struct {
@@ -68,12 +71,12 @@ func (c *Case) electorateGame() *yesNoGame {
 func (c *Case) personPower(voter int) (power.Index, error) {
 	ruleAndVoters := c.electorateGame()
 	if c.powerByPlayer == nil {
-		maxWordsComputed := power.MaxWork
+		budget := patientBudget
 		if c.Hurried {
-			maxWordsComputed = quickIndividualWorkLimit
+			budget = power.Budget{Work: quickIndividualWorkLimit}
 		}
 
-		powerIndices, err := c.votingPowerCache().AllWithin(ruleAndVoters.Game, maxWordsComputed)
+		powerIndices, err := c.votingPowerCache().AllWithin(ruleAndVoters.Game, budget)
 		c.powerByPlayer = &powerResult[[]power.Index]{powerIndices, err}
 	}
 
@@ -95,13 +98,13 @@ func (c *Case) jointPower(voters []int) (power.Index, error) {
 		return cached.value, cached.err
 	}
 
-	maxWordsComputed := power.MaxWork
+	budget := patientBudget
 	if c.Hurried {
-		maxWordsComputed = quickGroupWorkLimit / c.groupCount()
+		budget = power.Budget{Work: quickGroupWorkLimit / c.groupCount()}
 	}
 
 	game, playerOf := c.poll().Game(append(slices.Clone(c.blocs()), voters)...)
-	powerIndex, err := c.votingPowerCache().BanzhafWithin(game, playerOf[voters[0]], maxWordsComputed)
+	powerIndex, err := c.votingPowerCache().BanzhafWithin(game, playerOf[voters[0]], budget)
 	putLazily(&c.powerByGroup, string(key), powerResult[power.Index]{powerIndex, err})
 
 	return powerIndex, err
@@ -163,7 +166,7 @@ func (c *Case) canChangeResultExact(g *yesNoGame, player int) power.Verdict {
 		return powerIndices[player].Verdict()
 	}
 
-	powerIndex, err := c.votingPowerCache().BanzhafWithin(g.Game, player, power.MaxWork)
+	powerIndex, err := c.votingPowerCache().BanzhafWithin(g.Game, player, power.Budget{Work: power.MaxWork})
 	if err != nil {
 		return power.Unknown
 	}

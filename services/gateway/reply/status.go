@@ -58,6 +58,7 @@ var connectStatuses = map[string]connectStatus{
 	"command/text-in-clear":          {connect.CodeUnknown, 0}, // the gateway should have encrypted it
 	CodeInternal:                     {connect.CodeUnknown, 0},
 	"gateway/behind":                 {connect.CodeUnavailable, 0},
+	"query/busy":                     {connect.CodeUnavailable, 0},
 	"figures/busy":                   {connect.CodeUnavailable, 0},
 	"gateway/busy":                   {connect.CodeUnavailable, 0},
 	"gateway/exports-busy":           {connect.CodeUnavailable, 0},

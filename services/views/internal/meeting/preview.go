@@ -64,6 +64,7 @@ func previewMinutes(
 			}
 
 			roleCase := role.NewCase(vote, topic.Item, meeting, ws.Now())
+			roleCase.OnlyRoles = true
 			resp.Decisions = append(resp.Decisions, &apiv1.PreviewedDecision{
 				Id: d.ID, Outcome: vote.Final(), ContraryOutcome: contraryOutcome(vote),
 				Roles: previewRoles(roleCase, hasUsualRule, slices.Contains(req.WithoutLastWord, d.ID)),

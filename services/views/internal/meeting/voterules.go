@@ -23,7 +23,7 @@ func listVoteRules(
 		return nil, err
 	}
 
-	resp := &apiv1.ListVoteRulesResponse{}
+	resp, budget := &apiv1.ListVoteRulesResponse{}, role.QueryBudget(ctx.Done())
 	for _, preset := range decision.PresetRules(aggregate.VoteContext(group, meeting), ws.Now()) {
 		voters := decision.NewPoll(preset.Rule, preset.Electors).Voters
 		view := &apiv1.VoteRule{
@@ -33,12 +33,13 @@ func listVoteRules(
 		resp.Rules = append(resp.Rules, view)
 
 		// If the voting power cannot be computed, the rule is still listed, without it.
-		if powerPreview, err := role.PreviewPower(preset.Rule, preset.Electors); err == nil {
+		powerPreview, err := role.PreviewPowerWithin(preset.Rule, preset.Electors, role.GroupRows, budget)
+		if err == nil {
 			addVotingPower(view, powerPreview)
 		}
 	}
 
-	return resp, nil
+	return resp, ctx.Err()
 }
 
 func usualRule(group *initiative.State, at time.Time) *initiative.StandingRule {

@@ -178,7 +178,7 @@ func (q *Queries) recomputeRoles(
 	d.State = present.State(vote.Summary().Status, d.Summary, d.rolesAsOf)
 
 	if _, isMember := bus.Member(ctx); isMember {
-		decisionFacts.OnlyRoles, decisionFacts.Games = true, q.votingPowerWorker.powerCache
+		decisionFacts.OnlyRoles = true
 		d.Roles = present.Judgements(role.JudgeWhere(decisionFacts, isWanted))
 		return nil
 	}

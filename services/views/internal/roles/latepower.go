@@ -9,8 +9,8 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
@@ -34,7 +34,6 @@ const (
 // computes the indices, and then tells clients to reload.
 type votingPowerWorker struct {
 	store         *store.Store
-	powerCache    *power.Memo                                              // shared with explainRole
 	computedPower *lru.Cache[decisionVersion, map[string]*apiv1.Judgement] // power indices by person or group
 	jobs          chan votingPowerJob
 
@@ -46,6 +45,10 @@ type votingPowerWorker struct {
 type decisionVersion struct {
 	workspace, decision string
 	lastSeq             int64
+	// A member's figures lack the hidden sides, and so depend on who she is and on the consents in her group.
+	isMember bool
+	member   string
+	groupSeq int64
 }
 
 // votingPowerJob asks the background goroutine to compute the voting power in one decision.
@@ -56,7 +59,7 @@ type votingPowerJob struct {
 
 func newPowerWorker(s *store.Store) *votingPowerWorker {
 	return &votingPowerWorker{
-		store: s, powerCache: &power.Memo{},
+		store:         s,
 		computedPower: tables.NewCache[decisionVersion, map[string]*apiv1.Judgement](maxCachedDecisions),
 		jobs:          make(chan votingPowerJob, maxQueuedJobs), pending: map[decisionVersion]chan struct{}{},
 	}
@@ -97,6 +100,13 @@ func (w *votingPowerWorker) addPostponedPower(
 	}
 	if err != nil {
 		return err
+	}
+
+	if key.member, key.isMember = bus.Member(ctx); key.isMember {
+		group := aggregate.Key{Kind: aggregate.Initiative, ID: tables.InitiativeID(decisionID)}
+		if _, key.groupSeq, err = ws.Locate(ctx, group); err != nil {
+			return err
+		}
 	}
 
 	if !w.computedPower.Contains(key) {
@@ -170,8 +180,8 @@ func (w *votingPowerWorker) run(ctx context.Context) {
 }
 
 func (w *votingPowerWorker) compute(ctx context.Context, job votingPowerJob) {
-	job.decisionFacts.AllPower = true
-	job.decisionFacts.Games, job.decisionFacts.Stop = w.powerCache, ctx.Done()
+	job.decisionFacts.AllPower, job.decisionFacts.Hurried = true, false
+	job.decisionFacts.Stop = ctx.Done()
 
 	powerByVoterOrGroup := map[string]*apiv1.Judgement{}
 	for _, j := range present.Judgements(role.Judge(job.decisionFacts)) {

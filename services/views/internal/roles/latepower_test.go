@@ -116,17 +116,21 @@ func TestPowerInALargeWeightedVoteIsDeliveredLater(t *testing.T) {
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: "csm:s1:d1", Electors: electors}, cast,
 		&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
 
-	readFirstPerson := func(waits bool) *apiv1.Judgement {
-		req := &apiv1.ListRolesRequest{Workspace: "dsm", AtLeastSequence: server.Seq, CaughtUp: waits}
+	readFirstPerson := func() *apiv1.Judgement {
+		req := &apiv1.ListRolesRequest{Workspace: "dsm", AtLeastSequence: server.Seq, CaughtUp: true}
 		return viewstest.Call(server, query.ListRoles, req).Decisions[0].Roles[0]
 	}
 
-	j := readFirstPerson(false)
-	if !slices.Contains(j.Flags, role.PowerLater) {
-		t.Fatalf("got %v at once, want the power to be postponed", j)
+	why := viewstest.Call(server, query.Why, &apiv1.WhyRequest{
+		Workspace: "dsm", Decision: "csm:s1:d1", Who: electors[0].Participant, AtLeastSequence: server.Seq,
+	})
+	if j := why.Judgement; j.Role != string(role.Decisive) || !slices.Contains(j.Flags, role.PowerLater) {
+		t.Fatalf("Why: got %v at once, want a decisive role whose power is postponed", j)
 	}
+
+	j := why.Judgement
 	for slices.Contains(j.Flags, role.PowerLater) {
-		j = readFirstPerson(true)
+		j = readFirstPerson()
 	}
 	if j.Power == "" || j.Shapley == "" {
 		t.Errorf("got %v later, want both indices", j)

@@ -13,15 +13,17 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-func getPower(ctx context.Context, reader *store.Reader, req *apiv1.PowerRequest) (*apiv1.PowerResponse, error) {
+func (q *Queries) getPower(
+	ctx context.Context, reader *store.Reader, req *apiv1.PowerRequest,
+) (*apiv1.PowerResponse, error) {
 	if req.Recorded != nil {
-		return recordedPower(ctx, reader, req.Recorded)
+		return q.recordedPower(ctx, reader, req.Recorded)
 	}
 	if req.Planned != nil {
-		return plannedPower(ctx, reader, req.Planned)
+		return q.plannedPower(ctx, reader, req.Planned)
 	}
 
-	powerPreview, err := role.PreviewPower(req.Rule, req.Electors)
+	powerPreview, err := q.previews.compute(ctx, req.Rule, req.Electors, role.AllRows)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +60,7 @@ func replaceRepeatedPower(voters []*apiv1.SeatPower) {
 }
 
 // recordedPower omits individuals, because a voter's power can reveal their stakeholder group, which is confidential.
-func recordedPower(
+func (q *Queries) recordedPower(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetDecisionRequest,
 ) (*apiv1.PowerResponse, error) {
 	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{AtLeast: req.AtLeastSequence})
@@ -81,11 +83,13 @@ func recordedPower(
 		electors = state.Planned
 	}
 
-	return groupPower(state.Charter.GetRule(), electors)
+	return q.groupPower(ctx, state.Charter.GetRule(), electors)
 }
 
 // plannedPower omits individuals, because their power can reveal their stakeholder group.
-func plannedPower(ctx context.Context, reader *store.Reader, req *apiv1.PlannedVote) (*apiv1.PowerResponse, error) {
+func (q *Queries) plannedPower(
+	ctx context.Context, reader *store.Reader, req *apiv1.PlannedVote,
+) (*apiv1.PowerResponse, error) {
 	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{})
 	if err != nil {
 		return nil, err
@@ -105,18 +109,18 @@ func plannedPower(ctx context.Context, reader *store.Reader, req *apiv1.PlannedV
 		return nil, err
 	}
 
-	return groupPower(votingRule, electors)
+	return q.groupPower(ctx, votingRule, electors)
 }
 
-func groupPower(rule *eventv1.Rule, electors []*eventv1.Elector) (*apiv1.PowerResponse, error) {
-	powerPreview, err := role.PreviewPower(rule, electors)
+func (q *Queries) groupPower(
+	ctx context.Context, rule *eventv1.Rule, electors []*eventv1.Elector,
+) (*apiv1.PowerResponse, error) {
+	powerPreview, err := q.previews.compute(ctx, rule, electors, role.GroupRowsAndAlternatives)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := PowerMessage(powerPreview)
-	resp.Seats = nil
-	return resp, nil
+	return PowerMessage(powerPreview), nil
 }
 
 // PowerMessage converts a preview of the voting power under a rule to its API message. The preview covers the

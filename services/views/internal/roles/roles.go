@@ -26,12 +26,13 @@ import (
 type Queries struct {
 	store             *store.Store
 	votingPowerWorker *votingPowerWorker
+	previews          *previews
 }
 
 // New returns the query handlers. It also starts a goroutine that computes expensive power figures, which runs until
 // the store is closed.
 func New(s *store.Store) *Queries {
-	q := &Queries{store: s, votingPowerWorker: newPowerWorker(s)}
+	q := &Queries{store: s, votingPowerWorker: newPowerWorker(s), previews: newPreviews()}
 	s.Go(q.votingPowerWorker.run)
 	return q
 }
@@ -42,7 +43,7 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 		bus.Handle(query.ListRoles, store.WithReader(q.store, q.List)),
 		bus.Handle(query.SummariseRoles, store.WithReader(q.store, q.summarise)),
 		bus.Handle(query.Why, store.AtSequence(q.store, q.explainRole)),
-		bus.Handle(query.Power, store.WithReader(q.store, getPower)),
+		bus.Handle(query.Power, store.WithReader(q.store, q.getPower)),
 		bus.Handle(query.ListRevisions, q.listRevisions),
 		bus.Handle(query.GetOwnYear, store.WithReader(q.store, q.getOwnYear)),
 	}

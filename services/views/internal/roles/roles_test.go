@@ -37,13 +37,13 @@ func TestPowerOfTwoThousandVotersFitsAMessage(t *testing.T) {
 		req.Electors = append(req.Electors, voter)
 	}
 
-	whole, err := getPower(t.Context(), nil, req)
+	whole, err := (&Queries{previews: newPreviews()}).getPower(t.Context(), nil, req)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	req.Once = true
-	once, err := getPower(t.Context(), nil, req)
+	once, err := (&Queries{previews: newPreviews()}).getPower(t.Context(), nil, req)
 	if err != nil {
 		t.Fatal(err)
 	}

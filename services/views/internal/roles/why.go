@@ -61,7 +61,6 @@ func (q *Queries) explainRole(
 	}
 
 	personOrGroup := peopleAndGroups[index]
-	decisionFacts.Games = q.votingPowerWorker.powerCache
 	resp := explain(decisionFacts, personOrGroup)
 	var expiredDeadline time.Time // the zero time, so that the call below does not wait
 	err = q.votingPowerWorker.addPostponedPower(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement},

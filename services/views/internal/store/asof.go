@@ -147,6 +147,8 @@ func (h *History) Case(ctx context.Context, decisionID string) (*role.Case, erro
 
 func (h *History) newCase(vote *decision.State, agendaItem *item.State, meeting *session.State) *role.Case {
 	c := role.NewCase(vote, agendaItem, meeting, h.AsOf)
+	c.Games = &h.ws.Reader.Store.Games
+	c.Hurried = true // a query postpones slow figures of power, as the projector does
 	return c
 }
 

@@ -195,6 +195,10 @@ func (w *Workspace) loadCached(
 		return w.foldAsApproved(ctx, rowID, key)
 	}
 
+	if err := ctx.Err(); err != nil { // a loop over cached folds runs no statement that would notice
+		return nil, err
+	}
+
 	cache, cacheKey := w.Reader.Store.folds, foldKey{db: w.database.db, rowID: rowID}
 	cached := cache.get(cacheKey)
 	if cached.Aggregate != nil && int64(cached.Seq) == lastSeq {

@@ -28,6 +28,7 @@ import (
 	"tavolo/internal/transport/call/announce"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/clock"
+	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/projection"
@@ -84,6 +85,8 @@ type Store struct {
 	Now func() time.Time
 	// Inbox has the departments on other servers.
 	Inbox *region.Inbox
+	// Games caches voting power for all queries.
+	Games power.Memo
 
 	log         *eventlog.Log
 	steadyClock *clock.Steady   // never runs behind the time of the last commit
