@@ -69,12 +69,13 @@ type standing struct {
 	all, acts []Act
 }
 
+// add searches the earlier steps only where the new one depends on them, because every entry of a feed folds them all.
 func (s *standing) add(act Act) {
-	wasDone := first(s.acts, isDone) != nil
+	wasDone := func() bool { return first(s.acts, isDone) != nil }
 
 	switch step := s.terms.Step(act.ActRecorded); {
-	case s.has(StepReversed) && (step == StepBegun || step == StepDone || step == StepBlocked),
-		s.has(StepBlocked) && step == StepBegun:
+	case (step == StepBegun || step == StepDone || step == StepBlocked) && s.has(StepReversed),
+		step == StepBegun && s.has(StepBlocked):
 		return // the group's work does not show that those who stopped it have relented
 	case Replies(step):
 		s.drop(func(earlier Act) bool { return s.yieldsToReply(earlier, act) })
@@ -82,14 +83,14 @@ func (s *standing) add(act Act) {
 		s.drop(isAnswer)
 	case step == StepDone && act.FromTasks && first(s.acts, s.isEnding) != nil:
 		return // to finish a leftover task revives nothing
-	case step == StepDone && wasDone:
+	case step == StepDone && wasDone():
 		s.drop(IsDoubt)
 		return // it confirms the first day
 	case step == StepDone:
 		s.drop(s.isEnding)
 	case step == StepBegun, s.isEnding(act):
 		s.drop(func(earlier Act) bool { return s.isEnding(earlier) || isAboutDone(earlier) })
-	case step == StepNotYet && wasDone && act.IsWrittenDown():
+	case step == StepNotYet && wasDone() && act.IsWrittenDown():
 		s.drop(s.isProgress)
 	}
 	s.acts = append(s.acts, act)
