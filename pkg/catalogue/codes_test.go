@@ -391,7 +391,8 @@ var limitWords = regexp.MustCompile(`(?i)al massimo|il massimo|tropp[oaie] (gran
 // countLimits lists limits on a number of things. Each refuses the first one beyond the limit, so the sentence need not
 // also state the number reached.
 var countLimits = []string{"feeds/subscriptions-too-many", "feeds/too-many-streams", "feeds/webhooks-too-many", "feeds/webhooks-too-many-here", "gateway/too-many-sockets", "gateway/too-many-subscriptions",
-	"initiative/task-too-many", "session/dates-too-many", "session/documents-too-many", "citation/too-many"}
+	"initiative/task-too-many", "session/dates-too-many", "session/documents-too-many", "citation/too-many",
+	"decision/steps-too-many", "jointdocument/passage-full"}
 
 // Without the limit and the actual size, people could only guess how much to remove.
 func TestLimitRefusalsNameLimitAndActualSize(t *testing.T) {

@@ -49,6 +49,7 @@ type Aggregate struct {
 	// minutesChanges has the log sequences of the commits that changed minutes. It is kept only with commitsByID.
 	minutesChanges []uint64
 	conduct        conduct
+	lists          listSizes
 	// cache holds the member or attendance lists that VoteContext derives from the state. It is never nil.
 	cache *voterListCache
 	// hidesSides is true if the aggregate comes from WithoutSides.
@@ -162,6 +163,8 @@ func (a *Aggregate) Apply(seq uint64, commit *eventv1.Commit) error {
 // Evolve folds one event into the aggregate's state. An event of an initiative or a session also empties the cache of
 // lists that are derived from that state.
 func (a *Aggregate) Evolve(f decider.Fact) {
+	a.lists.add(f.Event)
+
 	switch a.Kind {
 	case Workspace:
 		workspace.Evolve(a.Workspace, f)

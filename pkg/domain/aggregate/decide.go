@@ -28,6 +28,18 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 	if !wellFormed(cmd.ProtoReflect()) {
 		return nil, decider.Refuse("command/malformed")
 	}
+
+	events, err := decideWellFormed(a, cmd, load, now)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkLists(a, cmd, events); err != nil {
+		return nil, err
+	}
+	return events, nil
+}
+
+func decideWellFormed(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*eventv1.Event, error) {
 	if a.Kind == Workspace {
 		return workspace.Decide(a.Workspace, cmd, now)
 	}

@@ -100,7 +100,14 @@ func decide(
 		return nil, decider.Refuse("decision/not-a-vote")
 	}
 
-	return dispatchCommand(s, cmd, room, at)
+	events, err := dispatchCommand(s, cmd, room, at)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkStepLimit(cmd, events, room); err != nil {
+		return nil, err
+	}
+	return events, nil
 }
 
 func concernsMemberRequest(cmd *commandv1.Command) bool {

@@ -77,6 +77,9 @@ func (s *State) writePassage(c *commandv1.WritePassage, group Group) ([]proto.Me
 	case setsStatus && c.StatedIn.GetSealed() == nil:
 		return nil, decider.Refuse("jointdocument/status-without-source")
 	}
+	if err := s.checkSize(c); err != nil {
+		return nil, err
+	}
 
 	passageNumber := cmp.Or(c.Passage, uint32(len(s.Passages)+1)) // c.Passage is 0 for a new passage
 	revisionNumber := uint32(len(s.Revisions()) + 1)
