@@ -41,7 +41,8 @@ func BreakLines(s, replacement string) string {
 }
 
 func replaceAny(s, chars, replacement string) string {
-	if !strings.ContainsAny(s, chars) {
+	// strings.ContainsAny takes many times as long if one of the characters is outside ASCII.
+	if !strings.ContainsFunc(chars, func(c rune) bool { return strings.ContainsRune(s, c) }) {
 		return s
 	}
 
