@@ -1,7 +1,5 @@
 package jointdocument
 
-import "slices"
-
 // People cite a passage by its shown number, and items and decisions keep what they wrote. So the numbers follow the
 // draft's order only until the first passage is brought to a meeting, and then stay.
 
@@ -10,7 +8,18 @@ func (s *State) ShownNumber(p Passage) uint32 {
 	if s.LastShownNumber > 0 {
 		return p.ShownNumber
 	}
-	return uint32(slices.IndexFunc(s.Draft(), func(other Passage) bool { return other.Number == p.Number }) + 1)
+
+	position := uint32(0)
+	for _, other := range s.Passages { // not Draft, which would copy all passages for each
+		if len(other.CurrentRevisions()) == 0 {
+			continue
+		}
+		position++
+		if other.Number == p.Number {
+			return position
+		}
+	}
+	return 0
 }
 
 // fixShownNumbers gives the next free numbers to the passages of the draft that have none.
