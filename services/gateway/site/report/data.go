@@ -4,11 +4,14 @@ import (
 	"net/http"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -51,11 +54,16 @@ func showTerritoryData(s *tabs.Selection) error {
 }
 
 func renderTerritoryData(s *tabs.Selection, status int, invitation *invitation) error {
-	r, err := loadReport(s, &apiv1.GetFactsRequest{})
+	// The tab has no counts. It says what its files rest on, and these begin with the same query.
+	ledger, err := rpc.ListRoleLedger.Call(s.Context(), s.API, proto.CloneOf(s.Filter))
 	if err != nil {
 		return err
 	}
 
+	r := newReport(s)
+	r.input.facts = &apiv1.Facts{Received: ledger.Received, Counts: &apiv1.ListHeadlinesResponse{
+		Rules: ledger.Rules, AsOf: ledger.AsOf, KnownAt: ledger.KnownAt, ReceivedLeftOut: ledger.ReceivedLeftOut,
+	}}
 	sources := []doc.Line{
 		{r.Link("page/table3", table3Address(s.Links))}, {r.Link("page/cite-table3", table3Address(s.Links)+"#cite")},
 	}
