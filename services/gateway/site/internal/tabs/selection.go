@@ -78,12 +78,12 @@ func (s *Selection) load() (err error) {
 		return err
 	}
 
-	if s.Territory == nil {
-		if s.Department, err = site.LoadDepartment(s.Request); err != nil {
-			return err
-		}
+	// The years come first, because only their query waits for the views.
+	if err := s.loadYears(); err != nil || s.Territory != nil {
+		return err
 	}
-	return s.loadYears()
+	s.Department, err = site.LoadDepartment(s.Request)
+	return err
 }
 
 // readLinks ignores the parameters that are no filters.
