@@ -129,6 +129,9 @@ func (s *Service) putAnswers(
 	if errors.Is(err, errVoteOver) {
 		return errQuestionnaireOver
 	}
+	if err == nil {
+		s.announceTurnout(ref)
+	}
 
 	return err
 }

@@ -200,13 +200,17 @@ type decisionAndBox struct {
 func (s *Service) storeBallots(ctx context.Context, vote decisionAndBox, ballots []incomingBallot) []error {
 	errs := vote.putAll(ctx, ballots)
 	if slices.Contains(errs, nil) {
-		initiativeKey, _ := vote.InitiativeKey()
-		notification := nats.NewMsg(announce.Changed(vote.workspace, initiativeKey.ID))
-		notification.Header.Set(bus.HeaderCalm, "1") // "calm" means not urgent: the gateway may delay the refresh
-		_ = s.conn.PublishMsg(notification)          // best effort, because it only refreshes the turnout
+		s.announceTurnout(vote.aggregateRef)
 	}
 
 	return errs
+}
+
+func (s *Service) announceTurnout(ref aggregateRef) {
+	initiativeKey, _ := ref.InitiativeKey()
+	notification := nats.NewMsg(announce.Changed(ref.workspace, initiativeKey.ID))
+	notification.Header.Set(bus.HeaderCalm, "1") // "calm" means not urgent: the gateway may delay the refresh
+	_ = s.conn.PublishMsg(notification)          // best effort, because it only refreshes the turnout
 }
 
 // closeVote first writes a marker to the ballot box, after which the box accepts no ballots. It then counts the ballots

@@ -179,8 +179,12 @@ func testEnoughAnswers(g *askingGroup) {
 	}
 
 	expect(4, tooFewAnswers)
+	notebook := WatchTopicIn(g.T, g.gino, g.Room.Workspace, "session:"+g.Room.Session)
+	notebook.Until("snapshot", "tooFewAnswers")
+
 	page := g.open(g.ada, "/ask/W/"+id)
 	page.Answer("next", "2")
+	notebook.Until("patch", `"answered":5`)
 	expect(5, enoughAnswers)
 	page.Do("withdraw")
 	expect(4, tooFewAnswers)
