@@ -46,18 +46,6 @@ type PrintedQuestion struct {
 	BlankLines []int
 }
 
-func takesOnlyCodes(view *apiv1.QuestionnaireView) bool {
-	return view.Way == eventv1.AnswerWay_ANSWER_WAY_CODES
-}
-
-// takesBothWays reports whether people answer without names under stored terms that fix no way of answering.
-func takesBothWays(view *apiv1.QuestionnaireView) bool {
-	return view.Way == eventv1.AnswerWay_ANSWER_WAY_UNSPECIFIED && view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED &&
-		view.Respondents != eventv1.Respondents_RESPONDENTS_LINK && !asksOrganisations(view)
-}
-
-func codeEntryPath(loc doc.Locale) string { return loc.InLanguage("/rispondi", "/answer") }
-
 // Codes are not needed if anyone with the link may answer. If the answers carry names, group members must sign in, so
 // only recipients outside the group can use a code.
 func canIssueAccessCodes(view *apiv1.QuestionnaireView) bool {

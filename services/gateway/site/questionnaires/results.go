@@ -237,11 +237,6 @@ func replyOptions(loc doc.Locale) (options []forms.Option) {
 	return options
 }
 
-// hasQuartiles is false for equal ones, which would say that most people gave the median.
-func hasQuartiles(question *apiv1.QuestionView) bool {
-	return question.LowerQuartile != question.UpperQuartile
-}
-
 func numberResult(loc doc.Locale, question *apiv1.QuestionView) string {
 	text := loc.Say("page/ask-median", "n", loc.Decimal(question.Median))
 	if hasQuartiles(question) {

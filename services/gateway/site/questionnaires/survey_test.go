@@ -310,7 +310,7 @@ func TestSurvey_Files(t *testing.T) {
 	view := departments()
 	view.Questions[0].SameAs, view.Questions[0].Options[0].SameAs = "role", "decisive"
 	for name, want := range map[string]string{
-		"tables":    "q1,Avete pari?,Sì,1,2,50,0,0,50,50,4,61\r\n",
+		"tables":    "q1,Avete pari?,Sì,1,2,50,0,0,50,50,4,61,,,\r\n",
 		"codebook":  "q2_1,Dove?: Centro,-8,Non chiesto\r\n",
 		"questions": "q2,several,Dove?,1,Centro,q1,1,\r\n",
 	} {

@@ -24,6 +24,11 @@ func OptionText(loc doc.Locale, kind eventv1.QuestionKind, option *apiv1.OptionR
 	return option.Title
 }
 
+// hasQuartiles is false for equal ones, which would say that most people gave the median.
+func hasQuartiles(question *apiv1.QuestionView) bool {
+	return question.LowerQuartile != question.UpperQuartile
+}
+
 func correctionNotes(loc doc.Locale, question *apiv1.QuestionView) (notes []string) {
 	for _, correction := range question.Corrections {
 		before, after := typed.Isolate(correction.Before), typed.Isolate(correction.After)

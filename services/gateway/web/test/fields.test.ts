@@ -15,7 +15,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
       disputes openDisputes answers votersWithheld`,
     Summary: "circumstances",
     AgreementAnswers: "confirmed denied",
-    ItemSource: "stated asked",
+    ItemSource: "stated asked tooFewAnswers",
     SessionView: "talk sides unnamed missingSides attendanceCorrections",
     NoteName: "inMinutes",
     NotebookView: "notQuoted",
