@@ -30,7 +30,7 @@ var sourcesByLimit = map[string][]string{
 	"the texts of a request or an import": {"services/people/internal/valid.MaxItems"},
 	"what one command records":            {"pkg/eventlog.MaxCommit"},
 	"a minutes file": {
-		"pkg/minutes.MaxBytes", "pkg/minutes.MaxValues",
+		"pkg/minutes.MaxBytes", "pkg/minutes.MaxValues", "pkg/minutes.MaxEntries",
 	},
 	"a document to read as minutes": {
 		"pkg/draft.MaxBytes", "pkg/draft.maxTextLength",

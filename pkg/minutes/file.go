@@ -40,7 +40,7 @@ const (
 	MaxBytes    = 2 << 20       // a meeting with 100 outcomes has 133 kB
 	MaxDepth    = 24            // nesting depth of objects and lists; the format needs 9
 	MaxValues   = 100_000       // objects, lists and scalars in a file; 20 times the largest known session
-	MaxEntries  = 1000          // items in a file, and likewise decisions
+	MaxEntries  = 300           // items in a file, and likewise decisions; importing 1,000 votes at once takes 400 MB
 	MaxNumber   = 1_000_000_000 // maximum of any whole number (weights, seconds, votes), so that sums fit int64
 	MaxIDLength = 64
 	MaxProblems = 20

@@ -2,6 +2,7 @@ package minutes
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -46,6 +47,19 @@ func Parse(name string, data []byte) (*File, error) {
 	}
 
 	return minutesFile, retryReader.err()
+}
+
+// ExceededLimit returns the problem of a file that Parse refuses for its size. Its arguments are size and limit.
+func ExceededLimit(data []byte) (problem Problem, isExceeded bool) {
+	_, err := Parse("", data)
+	problems, _ := errors.AsType[Problems](err)
+	for _, problem := range problems {
+		switch problem.Code {
+		case "minutes/too-large", "minutes/too-many-values", "minutes/too-many-entries":
+			return problem, true
+		}
+	}
+	return Problem{}, false
 }
 
 // withoutJSONHeader empties the comment lines that some editors put above JSON, which would else be read as YAML.

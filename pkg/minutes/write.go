@@ -3,15 +3,12 @@ package minutes
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 )
 
@@ -36,23 +33,11 @@ func Write(w io.Writer, f *File, format string) error {
 	return err
 }
 
-var sizeProblems = []string{"minutes/too-large", "minutes/too-many-values", "minutes/too-many-entries"}
-
-// Export returns a file as JSON. It refuses one that Parse refuses for its size, with session/too-large-for-file.
-func Export(f *File) ([]byte, error) {
+// JSON returns a file as Write writes it in that format.
+func JSON(f *File) ([]byte, error) {
 	var text bytes.Buffer
-	if err := Write(&text, f, "json"); err != nil {
-		return nil, err
-	}
-
-	_, err := Parse("", text.Bytes())
-	problems, _ := errors.AsType[Problems](err)
-	for _, problem := range problems {
-		if slices.Contains(sizeProblems, problem.Code) {
-			return nil, decider.Refuse("session/too-large-for-file", "size", problem.Args["size"], "limit", problem.Args["limit"])
-		}
-	}
-	return text.Bytes(), nil
+	err := Write(&text, f, "json")
+	return text.Bytes(), err
 }
 
 const indentUnit = "  "

@@ -16,7 +16,6 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/minutes"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -358,7 +357,7 @@ func TestFormatCoversEveryRecordedRule(t *testing.T) {
 	}
 }
 
-func TestExport_GivesOnlyWhatParseTakes(t *testing.T) {
+func TestExceededLimit_AgreesWithParse(t *testing.T) {
 	t.Parallel()
 
 	file := parse(t, "m.yaml", []byte(`
@@ -372,7 +371,7 @@ items: [{id: punto, title: Punto, contributions: [{by: u1, kind: statement, text
 		contribution := file.Items[0].Contributions[0]
 		contribution.Text = strings.Repeat("a", length)
 		file.Items[0].Contributions = slices.Repeat([]minutes.Contribution{contribution}, count)
-		return minutes.Export(file)
+		return minutes.JSON(file)
 	}
 
 	for name, test := range map[string]struct {
@@ -380,14 +379,14 @@ items: [{id: punto, title: Punto, contributions: [{by: u1, kind: statement, text
 		wantCode      string
 	}{
 		"just below the bytes":  {104, 20_000, ""},
-		"just above the bytes":  {105, 20_000, "session/too-large-for-file"},
+		"just above the bytes":  {105, 20_000, "minutes/too-large"},
 		"just below the values": {24_900, 1, ""},
-		"just above the values": {25_000, 1, "session/too-large-for-file"},
+		"just above the values": {25_000, 1, "minutes/too-many-values"},
 	} {
 		exported, err := withContributions(test.count, test.length)
-		if got := decider.CodeOf(err); got != test.wantCode {
-			t.Errorf("%s: refusal %q, want %q", name, got, test.wantCode)
-		} else if err == nil {
+		if problem, isExceeded := minutes.ExceededLimit(exported); err != nil || problem.Code != test.wantCode {
+			t.Errorf("%s: problem %q, error %v; want %q", name, problem.Code, err, test.wantCode)
+		} else if !isExceeded {
 			parse(t, name, exported)
 		}
 	}

@@ -30,7 +30,7 @@ func LoadMinutesFile(r *Request, session string) (*minutes.File, error) {
 
 // CorrectWithFile imports a changed file from LoadMinutesFile.
 func CorrectWithFile(r *Request, file *minutes.File, reason string) (*commandv1.Receipt, error) {
-	encoded, err := minutes.Export(file)
+	encoded, err := minutes.JSON(file)
 	if err != nil {
 		return nil, err
 	}

@@ -188,7 +188,7 @@ func (o *pastOutcome) checkVotes(r *site.Request) (problem string, err error) {
 
 	alone := *o.file
 	alone.Refused, alone.Items = nil, []minutes.Item{{ID: o.item.ID, Title: o.item.Title, Decisions: []minutes.Decision{d}}}
-	encoded, err := minutes.Export(&alone)
+	encoded, err := minutes.JSON(&alone)
 	if err != nil {
 		return "", err
 	}

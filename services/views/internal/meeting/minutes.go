@@ -51,7 +51,10 @@ func exportMinutes(
 		return nil, err
 	}
 
-	encoded, err := minutes.Export(file)
+	encoded, err := minutes.JSON(file)
+	if problem, isExceeded := minutes.ExceededLimit(encoded); isExceeded { // every exported file can be imported
+		return nil, decider.Refuse("session/too-large-for-file", "size", problem.Args["size"], "limit", problem.Args["limit"])
+	}
 	return &apiv1.ExportMinutesResponse{File: encoded, Sequence: ws.Sequence()}, err
 }
 
