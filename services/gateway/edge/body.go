@@ -137,11 +137,16 @@ func (e *Edge) hold(w http.ResponseWriter, r *http.Request, cost int64) error {
 	}
 
 	release, err := e.reserve(w, r, e.work, cost)
-	if err == nil {
-		held := holdingsFrom(r.Context())
-		held.releases = append(held.releases, release)
+	if err != nil {
+		return err
 	}
-	return err
+
+	held := holdingsFrom(r.Context())
+	held.releases = append(held.releases, release)
+	if cost >= workShare {
+		held.releases = append(held.releases, collectEarly())
+	}
+	return nil
 }
 
 func (e *Edge) reserve(w http.ResponseWriter, r *http.Request, part *budgetPart, bytes int64) (func(), error) {
