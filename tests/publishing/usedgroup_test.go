@@ -62,5 +62,8 @@ func startUsedGroup(t *testing.T) usedGroup {
 	letter.Do("print") // gives the letter a link, with its QR picture
 	parameters["letter"] = []string{path.Base(letter.Address.Path)}
 
+	cited := cite(t, server.Operator(), "/w/"+workspace+"/audit/data")
+	parameters["citation"] = []string{path.Base(cited.path)}
+
 	return usedGroup{server, facilitator, parameters}
 }
