@@ -52,10 +52,11 @@ class Evening {
     return evening;
   }
 
-  // equip notes the fate of each ballot of a phone, and opens the form for proposals in a second tab.
+  // equip notes the fate of each ballot of a phone, and opens the form for proposals in a second tab. Either tab may
+  // be the one that sends a ballot.
   async equip(phone) {
     phone.lastBallots = new Map();
-    phone.page.on("response", async (response) => {
+    phone.context.on("response", async (response) => {
       if (!/CastBallots/.test(response.url())) return;
 
       const { decision, ballots } = response.request().postDataJSON();
@@ -96,7 +97,7 @@ class Evening {
   async vote(phone) {
     const loseResponse = (route) => route.fetch().then(() => route.abort());
     if (!phone.isCut() && this.pick([true, false, false])) {
-      await phone.page.route(/CastBallots/, loseResponse, { times: 1 });
+      await phone.context.route(/CastBallots/, loseResponse, { times: 1 });
     }
 
     phone.lastBallots.set(phone.shownVote, "waiting");
