@@ -74,7 +74,7 @@ func TestDocumentBeyondTheLimitOpensAndShrinks(t *testing.T) {
 	}
 
 	ada.Submit(houseRulesPage+"/passages/1", "passage-insert", "", "Le mie parole restano", http.StatusConflict,
-		"Accorciare o togliere un passo", "Le mie parole restano")
+		"the limit is 1000", "Le mie parole restano")
 
 	ada.SendAll(
 		&commandv1.WritePassage{
