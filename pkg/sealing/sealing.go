@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
@@ -179,6 +180,12 @@ func (c *textCollector) addText(
 	plaintext := &peoplev1.Words{Subject: authorID, Commit: c.commitID, Field: storedName(field), Text: content.Typed()}
 	mayNameMembers := proto.GetExtension(field.Options(), commandv1.E_MayNameMembers) == true
 	if c.mark != nil && needsMarks(field) {
+		// The people service would refuse it too, but the search for names takes hundreds of bytes for each word.
+		if excess := typed.Excess(plaintext.Text, typed.MaxText); excess > 0 {
+			return decider.Refuse("people/text-too-long", "over", strconv.Itoa(excess),
+				"number", strconv.Itoa(len(c.plaintexts)+1), "limit", strconv.Itoa(typed.MaxText))
+		}
+
 		marked, initiative, err := c.mark(Field{Parent: parent, Name: plaintext.Field, MayNameMembers: mayNameMembers}, content)
 		if err != nil {
 			return err

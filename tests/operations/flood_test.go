@@ -38,7 +38,9 @@ const (
 )
 
 // worstRoutes are the ends of the routes that took most memory.
-var worstRoutes = []string{"/ImportMinutes", "/CastBallots", "/sessions/{session}/documents", "/questions/new", "/rispondi"}
+var worstRoutes = []string{
+	"/ImportMinutes", "/CastBallots", "/AmendProposal", "/sessions/{session}/documents", "/questions/new", "/rispondi",
+}
 
 // floodIDs has the values of the fields and wildcards that say what a request is about.
 var floodIDs = map[string][]string{
