@@ -5,16 +5,16 @@ vars:
   # The running program itself: with the flags below, `go tool` would compile it a second time.
   TASK: "{{shellQuote .TASK_EXE}}"
   TESTALL: TESTALL_TASK={{.TASK}} go run ./deploy/testall
-  BUF: npx --yes --package=@bufbuild/buf@1.75.0 buf
-  NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.43.0
+  BUF: npx --yes --package=@bufbuild/buf@1.76.0 buf
+  NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
   GO_BUILD: go build $REBUILD -ldflags="-s -w"
   # The longest packages start first, so that they do not run alone at the end.
   GO_PACKAGES: '{{.GO_PACKAGES | default "./tests/... ./..."}}'
   # Packages are built with the Go that go.mod names, also where GOTOOLCHAIN=local keeps daily builds on the installed one.
   RELEASE_GO: GOTOOLCHAIN=$(sed -n 's/^toolchain //p' go.mod)
-  BIOME: npx --yes --package=@biomejs/biome@2.6.11 biome
+  BIOME: npx --yes --package=@biomejs/biome@2.6.13 biome
   # It reads the sources with a TypeScript of its own, because it cannot use the client's version 7.
-  DEPCRUISE: npx --yes --package=dependency-cruiser@17.4.3 --package=typescript@5.9.3 depcruise
+  DEPCRUISE: npx --yes --package=dependency-cruiser@18.9.1 --package=typescript@5.9.3 depcruise
 
 # With the same flags for every Go command, the program, the checks and the tests share what was compiled. They leave out
 # debugging data, except in the standard library: `go tool` has compiled that for task, and any flag would compile it again.

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Fails with one sentence if node is missing, or too old for the build and the tests.
 set -eu
-oldest=20.19 # as in Debian 13; 20.12 fails tests of the client
+oldest=26
 
-advice="install it from https://nodejs.org/en/download, or on Debian 13 with apt-get install nodejs npm"
+advice="install it from https://nodejs.org/en/download"
 if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
 	echo "Tavolo needs node $oldest or newer with npm, and did not find both: $advice." >&2
 	exit 1

@@ -16,8 +16,8 @@ func TestNeedNode_RefusesOldVersionInOneSentence(t *testing.T) {
 	}
 
 	for version, want := range map[string]string{
-		"": "did not find", "v8.17.0": "found v8.17.0", "v18.19.0": "found v18.19.0", "v20.9.0": "found v20.9.0",
-		"v20.19.0": "", "v22.1.0": "", "v100.0.0": "",
+		"": "did not find", "v8.17.0": "found v8.17.0", "v20.19.0": "found v20.19.0", "v25.9.0": "found v25.9.0",
+		"v26.0.0": "", "v28.1.0": "", "v100.0.0": "",
 	} {
 		bin := t.TempDir()
 		if err := os.Symlink(sort, filepath.Join(bin, "sort")); err != nil {

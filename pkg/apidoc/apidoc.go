@@ -4,7 +4,7 @@
 //
 // Compiled descriptors contain no comments, so this package embeds a descriptor set that has them:
 //
-//	npx --yes --package=@bufbuild/buf@1.75.0 buf build -o pkg/apidoc/api.binpb
+//	npx --yes --package=@bufbuild/buf@1.76.0 buf build -o pkg/apidoc/api.binpb
 //
 // A test fails if that file differs from the compiled descriptors.
 package apidoc

@@ -46,11 +46,7 @@ func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatc
 		l.enqueue(vote, wellFormed...)
 	}
 
-	results, err := awaitBallotResults(allBallots)
-	if err == nil && len(wellFormed) > 0 {
-		err = l.makeDurable(vote.workspace)
-	}
-	return results, err
+	return awaitBallotResults(allBallots)
 }
 
 func awaitBallotResults(ballots []*queuedCommand) (*commandv1.BallotResults, error) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -73,24 +72,7 @@ func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*co
 	}
 
 	receipt, err := l.dispatch(ctx, workspace, batch, targets)
-	if err != nil {
-		return receipt, l.explainByDamage(ctx, workspace, err)
-	}
-	if err := l.makeDurable(workspace); err != nil {
-		return nil, err
-	}
-	return receipt, nil
-}
-
-// makeDurable precedes every receipt, also that of a repeated command, whose first attempt may have failed here.
-func (l *Ledger) makeDurable(workspace string) error {
-	if l.syncNewFiles == nil {
-		return nil
-	}
-	if err := l.syncNewFiles(workspace); err != nil {
-		return fmt.Errorf("%w: %w", decider.Refuse(eventlog.CodeUnknownOutcome, "workspace", workspace), err)
-	}
-	return nil
+	return receipt, l.explainByDamage(ctx, workspace, err)
 }
 
 func (l *Ledger) dispatch(

@@ -38,9 +38,6 @@ type Options struct {
 	// CheckDiskSpace returns a refusal if the disk is too full to record more commands. The ledger passes that refusal
 	// to the client. If CheckDiskSpace is nil, there is no check.
 	CheckDiskSpace func() error
-	// SyncNewFiles makes the names of a log's files durable, before a command is confirmed. It is nil if the files are on
-	// another machine.
-	SyncNewFiles func(workspace string) error
 	// Replicas is the number of cluster servers that store the log of a new workspace. 0 means 1.
 	Replicas int
 }
@@ -56,7 +53,6 @@ type Ledger struct {
 	queues         queues            // the commands that wait for each aggregate
 	timestamps     commitTimestamper // gives commits their timestamps, which never run backwards
 	checkDiskSpace func() error
-	syncNewFiles   func(workspace string) error
 	lastDiskCheck  testWriteResult // the cached outcome of the latest test write to the event log's disk
 	gapSearch      sync.Mutex      // one search at a time, because each reads a whole log
 
@@ -72,7 +68,7 @@ func Start(o Options) (*Ledger, error) {
 
 	l := &Ledger{
 		log: log, clock: o.Clock, cache: newAggregateCache(), checkDiskSpace: o.CheckDiskSpace,
-		logger: cmp.Or(o.Logger, slog.Default()), conn: o.Conn, syncNewFiles: o.SyncNewFiles,
+		logger: cmp.Or(o.Logger, slog.Default()), conn: o.Conn,
 		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
 	}
 	if l.checkDiskSpace == nil {

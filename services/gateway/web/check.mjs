@@ -8,7 +8,7 @@ const dir = ".check"; // beside node_modules, which the tests need
 const tests = readdirSync("test").filter((name) => name.endsWith(".test.ts"));
 await esbuild.build({
   entryPoints: tests.map((name) => join("test", name)), outdir: dir, outExtension: { ".js": ".mjs" },
-  bundle: true, format: "esm", platform: "node", target: "node20", jsx: "automatic", jsxImportSource: "preact",
+  bundle: true, format: "esm", platform: "node", target: "node26", jsx: "automatic", jsxImportSource: "preact",
   define: { "import.meta.dirname": JSON.stringify(import.meta.dirname) }, logLevel: "warning",
   banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
   external: ["esbuild", "../browsers.mjs", "../words.mjs"],

@@ -19,7 +19,6 @@ import (
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/documents"
-	"tavolo/pkg/natsfiles"
 	"tavolo/pkg/releases"
 	"tavolo/pkg/vault"
 	"tavolo/services/ballots"
@@ -152,15 +151,10 @@ func (n *Node) startLedger(nc *nats.Conn) error {
 		checkWritable = func() error { return clockJumpErr }
 	}
 
-	options := ledger.Options{
+	service, err := ledger.Start(ledger.Options{
 		Conn: nc, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Replicas: o.replicas(),
 		CheckDiskSpace: checkWritable,
-	}
-	if o.embedsNATS() && !o.Temporary {
-		options.SyncNewFiles = natsfiles.WatchNewFiles(o.path(datadir.LogFolder)).Sync
-	}
-
-	service, err := ledger.Start(options)
+	})
 	if err != nil {
 		return err
 	}
