@@ -3,6 +3,7 @@ package meetings
 import (
 	"bytes"
 	"crypto/sha256"
+	"fmt"
 	"net/http"
 	"testing"
 
@@ -103,6 +104,43 @@ func TestFileCannotRewordWhatWasAnswered(t *testing.T) {
 
 	sayYes(server.Browser().OpenTab(directorsLink + "?lang=en"))
 	ExpectCode(t, "rewording after the answer", importWith("600 euro", "6000 euro"), "minutes/refused")
+}
+
+func TestFileDoesNotSendItsNewWords(t *testing.T) {
+	t.Parallel()
+	const request, past = Orari + ":passato:gita", `format: tavolo-minutes/1
+department: {id: ` + DSM + `, name: DSM}
+initiative: {id: ` + Orari + `, title: Comitato}
+session: {id: passato, title: Incontro, opened_at: 2025-03-05, closed_at: 2025-03-05}
+participants: [{id: x1, constituency: user}]
+items:
+  - id: passato-1
+    title: Fondi
+    decisions:
+      - id: gita
+        question: Chiediamo %d euro
+        charter: {rule: {method: agreement}, ratification: merit}
+        acts: [%s]
+`
+	server, secretary := StartWithExample(t)
+	importWith := func(euro int, acts string) (code string) {
+		server.AwaitViews()
+		file := fmt.Appendf(nil, past, euro, acts)
+		return server.Operator().Call(&apiv1.ImportMinutesRequest{Name: "passato.yaml", File: file, Because: "Un refuso"}, &commandv1.Receipt{})
+	}
+	send := func(letter string) *commandv1.SendLetter {
+		hash := sha256.Sum256([]byte(letter))
+		return &commandv1.SendLetter{Workspace: DSM, Initiative: Orari, Letter: letter, Requests: []string{request}, LinkHash: hash[:]}
+	}
+	yes := &commandv1.RecordFollowUp{Workspace: DSM, Decision: request, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES}
+
+	ExpectCode(t, "first import", importWith(500, ""), "")
+	secretary.SendAll(send("prima"))
+
+	ExpectCode(t, "new words with a yes", importWith(5000, "{kind: final_act, same_as_outcome: true, at: 2025-03-20}"), "minutes/refused")
+	ExpectCode(t, "new words", importWith(5000, ""), "")
+	ExpectCode(t, "a yes to the new words", secretary.Call(yes, &commandv1.Receipt{}), "decision/send-again")
+	secretary.SendAll(send("seconda"), yes)
 }
 
 func TestErasureReachesASentLetter(t *testing.T) {

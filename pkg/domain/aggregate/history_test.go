@@ -117,19 +117,19 @@ func TestStepNeedsAPossibleDayAndItsDetails(t *testing.T) {
 
 func TestCorrectedWordingTakesOverAndGivesBack(t *testing.T) {
 	t.Parallel()
-	granted := report("csm:s1", yes)
-	granted.Reason = reason
-	e := closedEvening(t, agreement(groupAdvises), report("csm:s1", handedOver), granted, taskOfDecision(""))
-	successor := agreement(groupAdvises)
+	carriedOutWithWords := report("", carriedOut)
+	carriedOutWithWords.Reason = reason
+	e := closedEvening(t, hands(nil), taskOfDecision(""), carriedOutWithWords)
+	successor := agreement(groupDecides)
 	successor.Decision, successor.InPlaceOf = d2, d1
 	e.must(successor)
 
-	if was, is := e.history(d1).Answer.Words, e.history(d2).Answer.Words; was.Commit != is.Commit || !proto.Equal(was.Sealed, is.Sealed) {
-		t.Errorf("reason of the answer = %v, want %v", is, was)
+	if was, is := e.history(d1).Done.Words, e.history(d2).Done.Words; was.Commit != is.Commit || !proto.Equal(was.Sealed, is.Sealed) {
+		t.Errorf("words of the step = %v, want %v", is, was)
 	}
 
 	e.must(&commandv1.TakeBackOutcome{Workspace: "dsm", Decision: d2})
-	e.wantLabel(decision.LabelAccepted)
+	e.wantLabel(decision.LabelDone)
 	if task := e.task(1); task.Decision != d1 || !task.Open() || !decision.Counts(e.decision(d1)) {
 		t.Errorf("task = %+v, want it open and with the first wording, which counts again", task)
 	}

@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 func letterWith(id, secret string, requests ...string) *commandv1.SendLetter {
@@ -159,6 +160,8 @@ func TestAnswerToEarlierWordsIsRefused(t *testing.T) {
 	e.try(t, byLink(yes, "first")).Refused("decision/reworded-since")
 	e.try(t, report("", yes)).Refused("decision/send-again")
 	e.try(t, report("csm:s1", yes)).Refused("decision/send-again")
+	finalAct := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: true}
+	e.try(t, &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: finalAct}).Refused("decision/send-again")
 
 	e.must(letterWith("b", "second", d1))
 	e.try(t, byLink(yes, "first")).Refused("decision/reworded-since")
@@ -211,4 +214,16 @@ func TestAnswerStaysWithTheWordsThatWereAnswered(t *testing.T) {
 		t.Errorf("label of the new words = %s, want unsent", got)
 	}
 	e.try(t, takeBackLetter("a")).Refused("initiative/letter-answered")
+}
+
+func TestAnswerWithoutALetterStaysWithItsWords(t *testing.T) {
+	t.Parallel()
+	e := closedEvening(t, agreement(groupAdvises))
+	corrected := secondRequest()
+	corrected.InPlaceOf = d1
+	e.must(report("", yes), corrected)
+
+	if e.history(d1).Answer == nil || e.history(d2).Answer != nil {
+		t.Error("the yes has moved to words that no one answered")
+	}
 }

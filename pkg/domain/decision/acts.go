@@ -67,6 +67,9 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Ro
 	if err := cmp.Or(s.checkActPhase(act.Kind), s.checkRound(c.ConsentRound)); err != nil {
 		return nil, err
 	}
+	if followup.IsReply(act) && s.MustBeSentAgain() {
+		return nil, decider.Refuse("decision/send-again")
+	}
 	if isOrdinaryParticipant(actor) {
 		if err := s.checkMayRecordAct(act, actor.Participant); err != nil {
 			return nil, err

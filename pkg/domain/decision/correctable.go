@@ -77,11 +77,12 @@ func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.Correcta
 		return &commandv1.CorrectableParts{}
 	}
 
-	// Until the close, an answer that a meeting wrote down is still the note-taker's own entry.
+	// Until the close, an answer that a meeting wrote down is still the note-taker's own entry, unless there was a letter.
 	fixesWording := func(a Act) bool {
-		return followup.IsReply(a) && (isLate || a.InSession == "") || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED
+		isOwnEntry := !isLate && a.InSession != "" && !s.wasSentInWriting(isLate)
+		return followup.IsReply(a) && !isOwnEntry || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED
 	}
-	isWordingOpen := !slices.ContainsFunc(s.Acts, fixesWording) && !s.hasAnswerToItsWords()
+	isWordingOpen := !slices.ContainsFunc(s.Acts, fixesWording)
 	hasFinding := s.mayHaveFinding(now)
 
 	return &commandv1.CorrectableParts{

@@ -64,7 +64,7 @@ func (e *earlierActs) decideStep(
 		return nil, err
 	}
 	repeated := events[0].GetActRecorded()
-	repeated.FirstRecorded, repeated.WrittenAt = act.Seq, act.WrittenAt
+	repeated.FirstRecorded, repeated.WrittenAt, repeated.Due = act.Seq, act.WrittenAt, act.Due
 	return events, nil
 }
 
@@ -80,13 +80,15 @@ func (e *earlierActs) keepOmitted(corrected *State) (events []*eventv1.Event) {
 
 func (s *State) hasOutcome() bool { return s.Phase == Closed || s.Phase == Asked }
 
-// isRepeatedBy ignores the reason, which is encrypted, and fractions of a second, which a file may lack.
+// isRepeatedBy ignores the reason, which is encrypted, and what a file may lack: fractions of a second, and the day for
+// the answer that a letter gave.
 func isRepeatedBy(a Act, step *commandv1.Command) bool {
 	stated := step.GetRecordAct().GetAct()
 	return stated != nil && step.OccurredAt.GetSeconds() == a.At.Unix() &&
 		stated.Kind == a.Kind && stated.By == a.By && stated.ByElectorate == a.ByElectorate &&
 		stated.SameAsOutcome == a.SameAsOutcome && stated.InPart == a.InPart &&
-		stated.Owner == a.Owner && stated.Due == a.Due && stated.Objector == a.Objector
+		stated.Owner == a.Owner && stated.Objector == a.Objector &&
+		(stated.Due == a.Due || a.Kind == eventv1.ActKind_ACT_KIND_SENT)
 }
 
 // keepAct drops what tasks say about an outcome that is no longer the group's own decision. The event has no reason,

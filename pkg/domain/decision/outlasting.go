@@ -21,12 +21,22 @@ func (c comparing) checkNothingIsLost() error {
 	if c.rewords && c.was.hasAnswerToItsWords() {
 		return decider.Refuse("decision/wording-fixed")
 	}
+	if c.byFile && c.answersUnsentWords() {
+		return decider.Refuse("decision/send-again")
+	}
 
 	err := c.checkStepsStand(c.heir)
 	if err != nil && c.byFile { // a file can also add a later step, which overtakes others as it would in Tavolo
 		return c.checkStepsStand(without(c.heir, func(a Act) bool { return !c.was.hasStep(a) }))
 	}
 	return err
+}
+
+// answersUnsentWords reports whether a correction brings the first reply, although the letter had other words.
+func (c comparing) answersUnsentWords() bool {
+	const isLate = true
+	return c.is.wasSentInWriting(isLate) && c.is.wasSentInOtherWords() &&
+		HistoryOf(c.was).Reply() == nil && HistoryOf(c.is).Reply() != nil
 }
 
 func (c comparing) checkStepsStand(heir *State) error {

@@ -44,13 +44,10 @@ func (s *State) wasSentInOtherWords() bool {
 // MustBeSentAgain reports whether an unanswered request was reworded after its last sending.
 func (s *State) MustBeSentAgain() bool { return s.IsAdopted() && HistoryOf(s).MustBeSentAgain() }
 
-// hasAnswerToItsWords reports whether the record shows that a reply was given to these very words. An answer that
-// minutes only report is about the request as it was made, however they spell it.
+// hasAnswerToItsWords reports whether a reply was recorded beside these very words. An answer that a minutes file
+// reports is about the request as it was made, however the file spells it.
 func (s *State) hasAnswerToItsWords() bool {
-	const isLate = false
-	return s.Request() != nil && slices.ContainsFunc(s.Acts, func(a Act) bool {
-		return followup.IsReply(a) && a.IsLive() && (!a.IsWrittenDown() || s.wasSentInWriting(isLate))
-	})
+	return s.Request() != nil && slices.ContainsFunc(s.Acts, func(a Act) bool { return followup.IsReply(a) && a.IsLive() })
 }
 
 // hasReadWords reports whether the sender of an answer has the request's present words.
