@@ -20,6 +20,13 @@ func TestFeedEntries_NeedAPublicGroupAtTheirFirstRelease(t *testing.T) {
 	private, withPast := viewstest.Publish(false), viewstest.Publish(true)
 	agreed, closed, step := agree(false), closeMeeting("csm:s1"), report("", done)
 	reopened := live(&commandv1.ReopenSession{Workspace: "dsm", Session: "csm:s1"})
+	request := func(id, inPlaceOf string) proto.Message {
+		return live(&commandv1.RecordAgreement{
+			Workspace: "dsm", Decision: id, Item: "csm:i1", Wording: viewstest.Sealed("request"),
+			LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT, InPlaceOf: inPlaceOf,
+		})
+	}
+	asked, granted, reworded := request(viewstest.FirstDecisionID, ""), live(report("", yes)), request("csm:s1:d2", viewstest.FirstDecisionID)
 
 	for name, test := range map[string]struct {
 		commands commands
@@ -29,6 +36,7 @@ func TestFeedEntries_NeedAPublicGroupAtTheirFirstRelease(t *testing.T) {
 		"public after the close":       {commands{agreed, closed, public, step}, nil},
 		"private only at the close":    {commands{public, agreed, private, closed, public, step}, nil},
 		"closed again in public":       {commands{agreed, closed, public, reopened, agree(true), closed}, nil},
+		"reworded in public":           {commands{asked, closed, granted, public, reworded}, nil},
 		"another setting changes":      {commands{agreed, closed, public, hideNames}, nil},
 		"the past is published":        {commands{agreed, closed, public, step, withPast}, []string{"recorded done"}},
 		"public, private, then public": {commands{public, agreed, closed, private, step, public}, []string{"recorded decided", "followed_up done"}},

@@ -130,10 +130,12 @@ func (b *batch) writeDecisionEntry(
 		}
 	}
 
+	// An outcome in place of a private one is its correction, and has its steps.
 	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry
-		(seq, decision, initiative, kind, stands, waits, held, acts, digest, released, about)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
-		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(acts), digest)
+		(seq, decision, initiative, kind, stands, waits, held, acts, digest, released, about, private)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, EXISTS (SELECT 1 FROM entry WHERE private = 1
+			AND decision = (SELECT id FROM aggregate WHERE kind = 'decision' AND key = ?)))`,
+		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(acts), digest, agg.Decision.InPlaceOf)
 	if err != nil {
 		return err
 	}
