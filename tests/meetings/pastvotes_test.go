@@ -243,6 +243,21 @@ func TestPastVoteGetsItsTrueCount(t *testing.T) {
 	}
 }
 
+func TestOlderPageKeepsAnotherDevicesCorrection(t *testing.T) {
+	t.Parallel()
+
+	m := importPastVotes(t)
+	page := m.marta.ExpectPage(pastFormAddress("totals"), nil, http.StatusOK)
+	initial := regexp.MustCompile(`name="initial" value="([^"]*)"`).FindStringSubmatch(page)[1]
+	m.submit("totals", url.Values{"for": {"5"}, "against": {"2"}}, http.StatusOK)
+
+	fromOlderPage := url.Values{"initial": {html.UnescapeString(initial)}, "for": {"6"}, "against": {"1"}, "wording": {"Testo nuovo."}}
+	m.submit("totals", fromOlderPage, http.StatusOK, "Testo nuovo.")
+	if got := m.count("totals"); got != "decided 5-2" {
+		t.Errorf("the vote reads %q, want the other device's 5 to 2", got)
+	}
+}
+
 func TestPastVoteRefusesWhatCannotBeTrue(t *testing.T) {
 	t.Parallel()
 

@@ -24,6 +24,8 @@ type pastFields struct {
 	names map[string]string
 
 	shown []forms.ExtraField
+	// recorded has each field's value before the form was read.
+	recorded url.Values
 	// readers write the values into the decision. Each returns the key of a problem, or "".
 	readers []func(url.Values) string
 	// keepsVotes is true for a vote whose count only a file can correct.
@@ -31,7 +33,7 @@ type pastFields struct {
 }
 
 func newPastFields(loc doc.Locale, d *minutes.Decision, isVote bool, names map[string]string) *pastFields {
-	f := &pastFields{Locale: loc, decision: d, names: names}
+	f := &pastFields{Locale: loc, decision: d, names: names, recorded: url.Values{}}
 	f.addTexts()
 
 	hasBallot := func(e minutes.Elector) bool { return e.Ballot != "" }
@@ -54,14 +56,17 @@ func newPastFields(loc doc.Locale, d *minutes.Decision, isVote bool, names map[s
 	return f
 }
 
-// read writes the form into the decision, and returns the key of the first problem, or "". A field that the form does
-// not have stays as it is.
+// read writes the form into the decision, and returns the key of the first problem, or "". Only the fields that the
+// sender changed count, because someone else may have corrected others since her page was opened.
 func (f *pastFields) read(submitted url.Values) (problemKey string) {
+	initial, _ := url.ParseQuery(submitted.Get("initial")) // a field without a readable initial value counts as changed
 	values := url.Values{}
 	for i := range f.shown {
 		field := &f.shown[i]
-		if submitted.Has(field.Name) {
-			field.Value = strings.TrimSpace(strings.ReplaceAll(submitted.Get(field.Name), "\r\n", "\n"))
+		typed := normalised(submitted.Get(field.Name))
+		isUntouched := initial.Has(field.Name) && typed == normalised(initial.Get(field.Name))
+		if submitted.Has(field.Name) && !isUntouched {
+			field.Value = typed
 		}
 		values.Set(field.Name, field.Value)
 	}
@@ -72,6 +77,10 @@ func (f *pastFields) read(submitted url.Values) (problemKey string) {
 	return problemKey
 }
 
+func normalised(typed string) string {
+	return strings.TrimSpace(strings.ReplaceAll(typed, "\r\n", "\n"))
+}
+
 // inForm returns the fields with their present values.
 func (f *pastFields) inForm() []forms.ExtraField {
 	for _, field := range f.shown {
@@ -79,10 +88,11 @@ func (f *pastFields) inForm() []forms.ExtraField {
 			field.Options[i].Chosen = field.Options[i].Value == field.Value
 		}
 	}
-	return f.shown
+	return append(slices.Clone(f.shown), forms.InitialField(f.recorded.Encode()))
 }
 
 func (f *pastFields) add(name, inputType, label, value string, options ...forms.Option) {
+	f.recorded.Set(name, value)
 	f.shown = append(f.shown, forms.ExtraField{
 		Name: name, Type: inputType, Field: forms.Field{Label: label, Value: value}, Options: options,
 	})

@@ -66,7 +66,7 @@ func (c *control) keepsDraft(drafts Drafts) bool {
 
 func (f *markupForm) hiddenValues() (values []string) {
 	for _, c := range f.controls {
-		if c.isHidden() && !slices.Contains([]string{"command", "person"}, c.attr("name")) {
+		if c.isHidden() && !slices.Contains([]string{"command", "person", "initial"}, c.attr("name")) {
 			values = append(values, c.attr("name"), c.text())
 		}
 	}
