@@ -62,6 +62,7 @@ func TestReadersGetOnlyWhatTheRecordSays(t *testing.T) {
 		"/w/muto/d/g:s:minibus":                        {"Not recorded as sent", "!Waiting for management"},
 		"/w/muto/d/g:s:dated":                          {"Done on 4 March 2025"},
 		"/w/muto/d/g:s:tapped":                         {"Reported as done on 5 March 2025"},
+		"/w/muto/s/g:s/minutes/annex":                  {"Reported as done."},
 		"/w/muto/report?from=2025-01-01&to=2025-12-31": {"not recorded as sent", "!Waiting for management", "!months"},
 	} {
 		operator.ExpectPage(address, nil, http.StatusOK, texts...)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/internal/wording/rulenotes"
 	"tavolo/pkg/catalogue"
@@ -224,7 +225,10 @@ func (b Builder) followUpLine(view *apiv1.ActView) doc.Line {
 // FollowUp describes a follow-up action on the decision, without its date.
 func (b Builder) FollowUp(view *apiv1.ActView) doc.Line {
 	title := b.Label(view.Act.GetKind()) + "."
-	if b.isStep(view) {
+	switch {
+	case view.Step == followup.StepDone && b.callsReported(view):
+		title = b.Say("page/step-done-reported")
+	case b.isStep(view):
 		title = outcometext.Step(string(b.Locale), view.Step, "")
 	}
 	return append(doc.Strong(title), b.followUpDetails(view)...)

@@ -45,9 +45,6 @@ func (b builder) annex() []doc.Block {
 			blocks = append(blocks, doc.NewSection("annex-"+doc.Itoa(i+1), itemTitle(i, item), details...))
 		}
 	}
-	if len(b.input.Roles) > 0 {
-		blocks = append(blocks, b.Note("page/users-what"))
-	}
 
 	blocks = slices.Concat(blocks, b.activities(), b.documents())
 	if table := b.speakingTime(); table != nil {
