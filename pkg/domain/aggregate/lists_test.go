@@ -19,6 +19,7 @@ func TestFullListRefusesOnlyItsOwnCommands(t *testing.T) {
 	untried := aggregate.LimitedEventsByCommand()
 	delete(untried, "record_agreement") // these two are limited only as corrections
 	delete(untried, "record_outside_decision")
+	answerTo := map[string]decidertest.Answer{}
 
 	for _, body := range tour {
 		cmd := decidertest.Command(body)
@@ -35,13 +36,19 @@ func TestFullListRefusesOnlyItsOwnCommands(t *testing.T) {
 			t.Errorf("%s with full lists: got %v, want a refusal: %v", name, err, adds)
 		} else if isRefused {
 			delete(untried, name)
+			answerTo[name] = decidertest.Answer{T: t, Err: err}
 		}
 		ledger.when(t, body).Accepted()
 	}
 
 	if len(untried) > 0 {
-		t.Errorf("these commands never added to their list: %v", untried)
+		t.Fatalf("these commands never added to their list: %v", untried)
 	}
+	answerTo["answer_caution"].Refused("command/list-full")
+	answerTo["take_task"].Refused("initiative/list-full")
+	answerTo["write_note"].Refused("session/list-full")
+	answerTo["give_advice"].Refused("decision/list-full")
+	answerTo["publish_version"].Refused("jointdocument/full")
 }
 
 func TestListTakesFourMebibytes(t *testing.T) {

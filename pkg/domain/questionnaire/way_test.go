@@ -39,7 +39,6 @@ func TestOpeningFixesTheWayOfAnswering(t *testing.T) {
 		"members and an outsider":       {totals, listed, withOutsider, false, byCodes, ""},
 		"organisations":                 {totals, listed, organisations, false, byCodes, ""},
 		"a link":                        {totals, link, nil, false, noWay, ""},
-		"a link with codes":             {totals, link, nil, true, noWay, "questionnaire/link-with-codes"},
 		"names":                         {named, group, nil, false, noWay, ""},
 		"names with codes":              {named, group, nil, true, noWay, "questionnaire/code-with-name"},
 		"listed names with codes":       {named, listed, members, true, noWay, "questionnaire/code-with-name"},
@@ -58,6 +57,14 @@ func TestOpeningFixesTheWayOfAnswering(t *testing.T) {
 			t.Errorf("%s: got %v and %v, want %v and %q", name, got, err, test.want, test.refusal)
 		}
 	}
+}
+
+func TestLinkTakesNoCodes(t *testing.T) {
+	t.Parallel()
+
+	opening := openCommand(totals, link)
+	opening.WithCodes = true
+	scenario(t, decidertest.Now).Given().When(withBox(opening, &commandv1.BoxWork{Box: box})).Refused("questionnaire/link-with-codes")
 }
 
 func TestTheOtherWayOfAnsweringIsRefused(t *testing.T) {

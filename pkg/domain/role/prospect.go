@@ -96,7 +96,7 @@ func PreviewPowerWithin(
 	preview, err := caseBeforeVote(rule, electors, &budget).preview(rows)
 	if refusal, ok := errors.AsType[*power.Error](err); ok &&
 		(refusal.Code == power.CodeTooLarge || refusal.Code == power.CodeTooManyConditions) {
-		return nil, decider.Refuse(CodePreviewTooLarge)
+		return nil, decider.Refuse("role/preview-too-large")
 	}
 	return preview, err
 }

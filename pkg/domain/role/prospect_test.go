@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/role"
@@ -277,4 +278,17 @@ func TestLookAhead_ProposesOnlyRulesThatCanOpen(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestPreviewBeyondItsBudgetIsRefused(t *testing.T) {
+	t.Parallel()
+
+	electors := electorsWith(eventv1.Standing_STANDING_BINDING_VOTE, 75, 75)
+	for i, elector := range electors {
+		elector.Weight = 1<<30 + uint64(i*i)
+	}
+
+	majority := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+	_, err := role.PreviewPowerWithin(majority, electors, role.GroupRows, power.Budget{Work: 1000})
+	decidertest.Answer{T: t, Err: err}.Refused("role/preview-too-large")
 }

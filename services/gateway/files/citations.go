@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/transport/call/peoplecall"
@@ -138,21 +137,5 @@ func (fl *Files) serveCitedFile(w http.ResponseWriter, r *http.Request) error {
 
 	reply.SetAttachment(w, citation.Name(), "csv")
 	reply.WriteBytes(w, http.StatusOK, TypeCSV, content)
-	return nil
-}
-
-func (fl *Files) serveNewCitation(w http.ResponseWriter, r *http.Request) error {
-	citation, err := fl.Cite(w, r)
-	if err != nil {
-		return err
-	}
-
-	base := access.FromContext(r.Context()).Base
-	reply.WriteJSON(w, http.StatusOK, map[string]string{
-		"name": citation.Name(), "address": base + citation.Path(), "file": base + citation.FilePath(),
-		"sha256": citation.Sha256, "rules": citation.Rules, "version": citation.Version,
-		"asOf": citation.AsOf.AsTime().Format(time.RFC3339Nano), "knownAt": citation.KnownAt.AsTime().Format(time.RFC3339Nano),
-		"citation": citation.Reference(base, fl.exportLanguage(r)),
-	})
 	return nil
 }

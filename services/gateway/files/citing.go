@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
@@ -19,6 +20,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 )
 
@@ -172,5 +174,21 @@ func completeCitation(citation *peoplev1.Citation, table *export.Table) error {
 		identity = append(identity, fmt.Sprint(department.Id, " ", department.SignedAt != nil))
 	}
 	citation.Id = checksum([]byte(strings.Join(identity, "\n")))[:citationIDDigits]
+	return nil
+}
+
+func (fl *Files) serveNewCitation(w http.ResponseWriter, r *http.Request) error {
+	citation, err := fl.Cite(w, r)
+	if err != nil {
+		return err
+	}
+
+	base := access.FromContext(r.Context()).Base
+	reply.WriteJSON(w, http.StatusOK, map[string]string{
+		"name": citation.Name(), "address": base + citation.Path(), "file": base + citation.FilePath(),
+		"sha256": citation.Sha256, "rules": citation.Rules, "version": citation.Version,
+		"asOf": citation.AsOf.AsTime().Format(time.RFC3339Nano), "knownAt": citation.KnownAt.AsTime().Format(time.RFC3339Nano),
+		"citation": citation.Reference(base, fl.exportLanguage(r)),
+	})
 	return nil
 }

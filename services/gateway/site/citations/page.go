@@ -5,8 +5,6 @@ import (
 	"io"
 	"net/url"
 	"slices"
-	"strings"
-	"time"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -17,7 +15,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/tabs"
 )
 
 //go:embed citation.html
@@ -34,11 +31,6 @@ type page struct {
 	// base is the server's address, and address that of the request.
 	base    string
 	address *url.URL
-}
-
-func (p page) language() string {
-	language, _, _ := strings.Cut(string(p.Locale), "-")
-	return language
 }
 
 // layout is what citation.html draws.
@@ -132,10 +124,4 @@ func (p page) departments() []doc.Block {
 	}
 	slices.SortFunc(lines, func(a, b doc.Line) int { return alphabet.Compare(doc.PlainText(a), doc.PlainText(b)) })
 	return p.OptionalList("departments", "page/citation-departments", lines)
-}
-
-// changesAddress leads to what the record has changed in a department's decisions since they were cited.
-func (p page) changesAddress() string {
-	links := tabs.Links{Workspace: p.citation.Departments[0].Id, Query: p.filters}
-	return links.With("knownAt", p.citation.KnownAt.AsTime().Format(time.RFC3339Nano)).Page(tabs.Changes)
 }

@@ -3,8 +3,10 @@ package citations
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
 const decisionsPerPage = 50
@@ -73,4 +75,15 @@ func (p page) cell(column, value string) string {
 		return p.LocalizeDecimal(value)
 	}
 	return p.file.Label(column, value, p.language())
+}
+
+func (p page) language() string {
+	language, _, _ := strings.Cut(string(p.Locale), "-")
+	return language
+}
+
+// changesAddress leads to what the record has changed in a department's decisions since they were cited.
+func (p page) changesAddress() string {
+	links := tabs.Links{Workspace: p.citation.Departments[0].Id, Query: p.filters}
+	return links.With("knownAt", p.citation.KnownAt.AsTime().Format(time.RFC3339Nano)).Page(tabs.Changes)
 }

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -69,6 +70,14 @@ func (in *Input) LoadTerritoryReport(ctx context.Context, api Queries) (err erro
 	period.AsOf = in.asOf()
 	in.table3, err = api.GetTable3(ctx, &apiv1.GetTable3Request{Period: period, Regional: true})
 	return err
+}
+
+// isLikeSurvey reports whether the report asks what the survey did: about the plans of whole departments in one year.
+func (in *Input) isLikeSurvey() bool {
+	filter := in.Filter
+	isFiltered := filter.Initiative != "" || filter.Scope != 0 || filter.Area != 0 || filter.Stage != 0 || filter.Kind != 0 ||
+		filter.Period.GetOrigin() != 0 || in.links.Query.Has("ws")
+	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.isOneDepartment
 }
 
 func decisionsRequest(filter *apiv1.ListRoleLedgerRequest) *apiv1.ListEvaluatedDecisionsRequest {

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -20,12 +19,4 @@ func TerritoryOverview(loc doc.Locale, input Input) doc.Document {
 	document.Add(append(r.dateLines(), r.overviewInTerminal(r.departments())...)...)
 	doc.SetLevels(document.Blocks, 2)
 	return document
-}
-
-// isLikeSurvey reports whether the report asks what the survey did: about the plans of whole departments in one year.
-func (in *Input) isLikeSurvey() bool {
-	filter := in.Filter
-	isFiltered := filter.Initiative != "" || filter.Scope != 0 || filter.Area != 0 || filter.Stage != 0 || filter.Kind != 0 ||
-		filter.Period.GetOrigin() != 0 || in.links.Query.Has("ws")
-	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.isOneDepartment
 }
