@@ -70,7 +70,7 @@ func matches(pattern, subject string) bool {
 		switch {
 		case token == ">":
 			return len(s) > i
-		case i >= len(s) || token != "*" && token != s[i]:
+		case i >= len(s) || s[i] == ">" || token != "*" && token != s[i]:
 			return false
 		}
 	}
@@ -125,8 +125,7 @@ func probe(t *testing.T, connect func(service string) *nats.Conn) {
 			}
 		}
 
-		// The server treats a wildcard in a subscription as a plain token: a grant of cmd.* also allows a
-		// subscription of cmd.>.
+		// A subscription with wildcards needs a grant that covers all its subjects.
 		for _, wide := range []string{">", "*", "*.>", "*.*", "log.>", "log.*.>", "cmd.*", "cmd.>", "query.>", "changed.>", "_INBOX_*.>", "_R_.>", "$JS.>", "$SYS.>"} {
 			sub, err := nc.SubscribeSync(wide)
 			if err != nil {

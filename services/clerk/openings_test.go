@@ -1,6 +1,7 @@
 package clerk_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -43,10 +44,11 @@ func TestPositionIsStoredWithoutTimers(t *testing.T) {
 	env.startClerk(nil)
 	env.timerStream()
 
-	for range 11 {
-		var batch []any
-		for range 100 {
-			batch = append(batch, &commandv1.DescribeItem{Workspace: "dsm", Item: "a:i"})
+	for i := range 11 {
+		item := fmt.Sprint("a:many-", i) // one item takes at most a thousand descriptions
+		batch := []any{&commandv1.ProposeItem{Workspace: "dsm", Item: item}}
+		for range 99 {
+			batch = append(batch, &commandv1.DescribeItem{Workspace: "dsm", Item: item})
 		}
 		env.mustSend("dsm", batch...)
 	}

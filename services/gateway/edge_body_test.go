@@ -39,7 +39,7 @@ func TestBodySizeIsLimited(t *testing.T) {
 
 	const refuseItem = apipath.ItemServiceRefuseItem
 	withReason := func(size int) string {
-		return `{"workspace":"dsm","item":"orari:i","reason":{"clear":"` + strings.Repeat("a", size) + `"}}`
+		return `{"workspace":"dsm","item":"orari:i","reason":{"clear":"` + strings.Repeat("🚌", size/len("🚌")) + `"}}`
 	}
 	server.Post(refuseItem, withReason(60<<10)).WantOK()
 	server.Post(refuseItem, withReason(64<<10)).WantRefusal(http.StatusRequestEntityTooLarge, "gateway/too-large")

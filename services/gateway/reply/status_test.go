@@ -16,7 +16,7 @@ var expectedCodes = map[string]string{
 		projection/not-followed projection/stopped projection/not-stored projection/disconnected gateway/write-failed
 		sqlite/checkpoint-busy gateway/busy gateway/exports-busy evidence/being-prepared gateway/stopping
 		gateway/behind feeds/not-ready eventlog/no-room sqlite/no-room gateway/views-behind clock/unconfirmed
-		eventlog/files-gone figures/busy`,
+		eventlog/files-gone figures/busy query/busy`,
 	"deadline_exceeded": `bus/timeout gateway/too-slow`,
 	"unknown": `bus/internal gateway/internal eventlog/unknown-outcome eventlog/drift eventlog/hole
 		eventlog/version-gap eventlog/unknown-event projection/hole projection/rewritten projection/poisoned
@@ -34,7 +34,7 @@ var expectedCodes = map[string]string{
 	"permission_denied": `gateway/wrong-host gateway/cross-origin gateway/not-permitted gateway/for-oneself
 		gateway/without-seat account/shut-out account/grant-beyond-own feeds/token-revoked feeds/token-expired
 		session/document-of-another visit/administers visit/leads visit/member visit/not-evaluator visit/not-yours
-		evidence/figures-by-side`,
+		evidence/figures-by-side citation/not-permitted`,
 	"not_found": `gateway/not-found gateway/no-day gateway/dates-link gateway/confirm-link gateway/demo-link
 		workspace/unknown initiative/unknown
 		session/unknown item/unknown decision/unknown account/invitation-unknown account/person-unknown

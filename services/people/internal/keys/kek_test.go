@@ -136,11 +136,11 @@ func TestEveryEncryptedColumnIsWrappedAgain(t *testing.T) {
 	db := Start(t).OpenDB("accounts.db")
 	defer db.Close()
 
-	// Hashes and public keys are not encrypted.
+	// Hashes, public keys and cited tables, which hold no text or person, are not encrypted.
 	want := []string{
 		"invitation.secret", "invitation.code", "device.token", "entered_secret.secret", "entry.id", "icon.secret", "passkey.id",
 		"passkey.credential", "passkey_challenge.session", "way_back.secret", "token.secret", "login.person",
-		"login_attempt.browser", "card.secret", "signed_out.token", "request.entry",
+		"login_attempt.browser", "card.secret", "signed_out.token", "request.entry", "citation.content",
 	}
 	for _, column := range accountdb.EncryptedColumns {
 		want = append(want, column.Table+"."+column.Name)
