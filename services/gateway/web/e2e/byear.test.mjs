@@ -160,7 +160,7 @@ test("A member hears a whole meeting in the room", async (t) => {
   release();
   await hears(ada, "Il tuo voto è nell'urna.");
   await call("DecisionService/CloseVoting", { decision: secret });
-  const rejected = ["La votazione è chiusa: Prendere un gatto?", "Esito: Respinta.", /^Potevi votare/];
+  const rejected = ["La votazione è chiusa: Prendere un gatto?", "Esito: Respinta.", /meno di cinque persone/];
   await hears(ada, "focus: Alza la mano", ...rejected);
 
   const third = await openVote(group, "pesce", "Prendere un pesce?", { listener: ada });

@@ -87,7 +87,8 @@ test("The closed notebook marks what is corrected and added", async () => {
 
   const { decisions } = await call("RoleService/ListRoles", { session: march.session, who: "users:strict" });
   const origins = decisions.map(({ origin }) => origin.slice("ORIGIN_".length)).sort();
-  assert.deepEqual(origins, ["HELD_HERE", "WRITTEN_LATER", "WRITTEN_LATER"], "a corrected wording counts once");
+  const withAnsweredRequest = ["HELD_HERE", "HELD_HERE", "WRITTEN_LATER", "WRITTEN_LATER"];
+  assert.deepEqual(origins, withAnsweredRequest, "a corrected wording counts once, and answered words stay");
 
   await inspect(lead, "it");
   await photograph(lead, "notebook-closed");
