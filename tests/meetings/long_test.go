@@ -3,6 +3,7 @@ package meetings
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,11 +21,13 @@ import (
 var longestText = strings.Repeat("€", 20_000)
 
 const (
-	longItem        = Orari + ":lungo"
 	longSession     = Orari + ":lunga"
 	longTexts       = 150 // nine megabytes, more than the largest message between services
+	textsPerItem    = 50  // three megabytes, which one item can hold
 	textsPerRequest = 10  // texts in one request, which may have a megabyte
 )
+
+var longItems = []string{Orari + ":primo", Orari + ":secondo", Orari + ":terzo"}
 
 func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	t.Parallel()
@@ -51,20 +54,22 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		return MustCallAs[commandv1.Receipt](giulia, command).Sequence
 	}
 
-	tell(&commandv1.ProposeItem{Workspace: DSM, Item: longItem, Title: ClearText("Lungo"), ProposedBy: seat})
-	tell(&commandv1.AdmitItem{Workspace: DSM, Item: longItem, Reason: ClearText("Sì")})
+	for _, item := range longItems {
+		tell(&commandv1.ProposeItem{Workspace: DSM, Item: item, Title: ClearText("Lungo"), ProposedBy: seat})
+		tell(&commandv1.AdmitItem{Workspace: DSM, Item: item, Reason: ClearText("Sì")})
+	}
 	tell(&commandv1.PrepareSession{
 		Workspace: DSM, Session: longSession, Title: ClearText("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 	})
-	tell(&commandv1.SetAgenda{Workspace: DSM, Session: longSession, Items: []string{longItem}})
+	tell(&commandv1.SetAgenda{Workspace: DSM, Session: longSession, Items: longItems})
 	tell(&commandv1.OpenSession{Workspace: DSM, Session: longSession})
 	tell(&commandv1.SeatParticipants{
 		Workspace: DSM, Session: longSession, Seats: []*eventv1.ParticipantSeated{{Participant: seat}},
 	})
 
-	contribute := func(texts ...string) uint64 {
+	contribute := func(item string, texts ...string) uint64 {
 		t.Helper()
-		record := &commandv1.RecordContributions{Workspace: DSM, Item: longItem, Session: longSession}
+		record := &commandv1.RecordContributions{Workspace: DSM, Item: item, Session: longSession}
 		for _, text := range texts {
 			record.Contributions = append(record.Contributions, &commandv1.Contribution{
 				By: seat, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: ClearText(text),
@@ -82,7 +87,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 			n++
 			texts = append(texts, fmt.Sprintf("%03d %s", n, longestText[:len(longestText)-3*4]))
 		}
-		last = contribute(texts...)
+		last = contribute(longItems[(n-1)/textsPerItem], texts...)
 		if raw := screen.Until("patch", fmt.Sprintf("%03d €", n)); len(raw) > 1<<20 {
 			t.Fatalf("after %d texts a patch has %d bytes, want at most 1 MiB", n, len(raw))
 		}
@@ -91,7 +96,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	view := MustCallAs[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{
 		Workspace: DSM, Session: longSession, AtLeastSequence: last,
 	})
-	contributions := view.Items[0].Contributions
+	contributions := slices.Concat(view.Items[0].Contributions, view.Items[1].Contributions, view.Items[2].Contributions)
 	if len(contributions) != longTexts {
 		t.Fatalf("%d contributions are shown, want %d", len(contributions), longTexts)
 	}
@@ -103,12 +108,12 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		}
 	}
 
-	contribute("Basta così")
+	contribute(longItems[2], "Basta così")
 	screen.Until("patch", "Basta così")
 	WatchTopic(t, giulia, "session:"+longSession).Until("snapshot", "Basta così")
 
 	single := MustCallAs[apiv1.ListContributionsResponse](giulia, &apiv1.ListContributionsRequest{
-		Workspace: DSM, Item: longItem, Session: longSession, From: 7, Most: 1,
+		Workspace: DSM, Item: longItems[0], Session: longSession, From: 7, Most: 1,
 	})
 	if len(single.Contributions) != 1 || single.Next != 8 || !strings.HasPrefix(single.Contributions[0].Text, "007 €") ||
 		len(single.Contributions[0].Text) < 59_000 {

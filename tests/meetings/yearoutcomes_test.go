@@ -178,10 +178,10 @@ func (y *drawnYear) strikeOutcome() bool {
 }
 
 // correctWording imports the meeting's own file with one word changed, which must change nothing else. It leaves out
-// the words that an addressee has read.
+// the words that an addressee has read or answered.
 func (y *drawnYear) correctWording() bool {
 	o, found := drawOne(y, y.outcomes, func(o *modelOutcome) bool {
-		wasRead := o.last(func(f followUp) bool { return f.step == stepSent || f.own }) != nil
+		wasRead := o.last(func(f followUp) bool { return f.step == stepSent || f.own || f.isAnswer() }) != nil
 		return o.isPublic() && len(o.steps)+len(o.tasks) > 0 && !wasRead
 	})
 	if !found {

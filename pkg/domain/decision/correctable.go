@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -32,7 +31,7 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 
 	// Members voted on the words of a formal vote, and the notebook could not restate the count of a past one.
 	afterClose.Replacement = !afterClose.Wording && !s.isFormalVote() && !s.isPastVote() && s.mayGiveWay()
-	afterClose.AnswerStays = afterClose.Replacement && s.hasAnswerToItsWords()
+	afterClose.AnswerStays = afterClose.Replacement && s.hasAnswerToItsWords(true)
 	if h := HistoryOf(s); h.Stage.LacksAnswer() && h.Reply() == nil {
 		inMeeting.WordingWasSent, afterClose.WordingWasSent = s.wasSentInWriting(false), s.wasSentInWriting(true)
 	}
@@ -77,11 +76,7 @@ func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.Correcta
 		return &commandv1.CorrectableParts{}
 	}
 
-	// Until the close, an answer that a meeting wrote down is still the note-taker's own entry, unless there was a letter.
-	fixesWording := func(a Act) bool {
-		isOwnEntry := !isLate && a.InSession != "" && !s.wasSentInWriting(isLate)
-		return followup.IsReply(a) && !isOwnEntry || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED
-	}
+	fixesWording := func(a Act) bool { return s.isFinalReply(a, isLate) || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED }
 	isWordingOpen := !slices.ContainsFunc(s.Acts, fixesWording)
 	hasFinding := s.mayHaveFinding(now)
 

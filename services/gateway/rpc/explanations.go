@@ -43,10 +43,18 @@ func (api *API) explainRoles(ctx context.Context, lang string, request, response
 			explainAll(d, len(response.Decisions) == 1 && list.AsOf == nil && list.KnownAt == nil)
 		}
 	case *apiv1.ListEvaluatedDecisionsResponse:
-		for _, evaluated := range response.Decisions {
-			for _, judgement := range evaluated.Decision.GetRoles() {
-				judgement.Explanation = roletext.Explain(lang, CaseOfEvaluated(evaluated)).String()
-			}
+		explainEvaluated(lang, response.Decisions)
+	case *apiv1.Facts:
+		for _, department := range response.Departments {
+			explainEvaluated(lang, department.Decisions)
+		}
+	}
+}
+
+func explainEvaluated(lang string, decisions []*apiv1.EvaluatedDecision) {
+	for _, evaluated := range decisions {
+		for _, judgement := range evaluated.Decision.GetRoles() {
+			judgement.Explanation = roletext.Explain(lang, CaseOfEvaluated(evaluated)).String()
 		}
 	}
 }
