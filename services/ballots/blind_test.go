@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	//lint:ignore SA1019 RFC 9474 has no standard successor, and a key signs for only one vote
 	"github.com/cloudflare/circl/blindsign/blindrsa"
 
 	"tavolo/internal/transport/call/ballotcall"

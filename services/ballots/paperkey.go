@@ -8,6 +8,7 @@ import (
 	"math/big"
 	"slices"
 
+	//lint:ignore SA1019 RFC 9474 has no standard successor, and a key signs for only one vote
 	"github.com/cloudflare/circl/blindsign/blindrsa"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"

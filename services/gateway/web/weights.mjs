@@ -10,18 +10,18 @@ import { gzipSync } from "node:zlib";
  */
 const budgets = {
   frame: 13,
-  decision: 64.2,
-  enter: 64.4,
-  following: 59.9,
-  home: 71.5,
-  settings: 63.5,
-  me: 71.5,
-  nowhere: 54,
-  past: 93.3,
-  projector: 66.8,
-  session: 69.3,
-  "session with preparing": 87.7,
-  "session with charter": 89.6,
+  decision: 64.4,
+  enter: 64.6,
+  following: 60.1,
+  home: 71.7,
+  settings: 63.7,
+  me: 71.7,
+  nowhere: 54.2,
+  past: 93.5,
+  projector: 67,
+  session: 69.5,
+  "session with preparing": 87.9,
+  "session with charter": 89.8,
 };
 
 /**

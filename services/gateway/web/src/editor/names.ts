@@ -125,7 +125,7 @@ function computeRuns(block: Node, find: NameFinder): Run[] {
     if (node.type === nodes.hiddenName) runs.push({ ...style, name: node.attrs.name });
 
     const { text = "" } = node;
-    for (let at = start; at < start + text.length; ) {
+    for (let at = start; at < start + text.length;) {
       const span = verdicts.find(({ to }) => to > at);
       const isInside = span && span.from <= at;
       const end = Math.min(start + text.length, (isInside ? span.to : span?.from) ?? Infinity);

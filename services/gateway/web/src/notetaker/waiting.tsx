@@ -50,9 +50,7 @@ export function Waiting() {
 
   return (
     <div class="waiting">
-      <div role="status">
-        {isAllSent && <span class="waiting-sign i-check">{t("web/waiting-sent")}</span>}
-      </div>
+      <div role="status">{isAllSent && <span class="waiting-sign i-check">{t("web/waiting-sent")}</span>}</div>
       {list.length > 0 && (
         <details class="menu" name="menu">
           <summary>
