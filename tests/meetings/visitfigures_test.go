@@ -13,6 +13,7 @@ import (
 	"tavolo/internal/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 
@@ -97,6 +98,27 @@ func TestVisitConfirmsNothingRecordedAfterItsSheet(t *testing.T) {
 	withNewSheet.SheetMadeAt = timestamppb.New(testclock.Now())
 	e.send(e.operator.Evaluator("Ugo"), withNewSheet)
 	expectGroupRow(t, "after a visit with a new sheet", firstPage(eva, nil), "decisive: decisive 3 (3)")
+}
+
+func TestVisitConfirmsNoLaterCorrectionInTheNotebook(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	eva := e.operator.Evaluator("Eva")
+	e.agreeAbout(onGroup, 0, 1, 2, 3)
+	e.agreeAbout(eventv1.Matter_MATTER_SERVICE, 4)
+	e.send(eva, newVisit(onGroup))
+	expectGroupRow(t, "after the visit", firstPage(eva, nil), "decisive: decisive 4 (4)")
+
+	e.send(e.devices["Marta"], correcting(&commandv1.RecordAgreement{
+		Workspace: DSM, Decision: agreementID(0), Item: tripItem, Wording: ClearText("Andiamo al mare."),
+	}))
+	expectGroupRow(t, "after a new wording", firstPage(eva, nil), "decisive: decisive 4 (3)")
+
+	e.send(e.devices["Marta"], correcting(&commandv1.RecordAgreement{
+		Workspace: DSM, Decision: agreementID(4), Item: tripItem, Matter: onGroup,
+	}))
+	expectGroupRow(t, "with a decision from another matter", firstPage(eva, nil), "decisive: decisive 5 (3)")
 }
 
 func TestVisitClearsNeitherDenialNorAnotherNo(t *testing.T) {

@@ -175,7 +175,8 @@ func (s *State) count() Result {
 }
 
 func (s *State) noteClosing(f decider.Fact) {
-	s.ClosedAt, s.ClosedSeq, s.ClosedRecordedAt = f.Event.OccurredAt.AsTime(), f.Seq, f.RecordedAt
+	s.ClosedAt, s.ClosedSeq = f.Event.OccurredAt.AsTime(), f.Seq
+	s.LastClosedSeq, s.LastClosedRecordedAt = f.Seq, f.RecordedAt
 	if s.FirstClosedRecordedAt.IsZero() {
 		s.FirstClosedRecordedAt = f.RecordedAt
 	}

@@ -20,7 +20,7 @@ var resetByCorrection = strings.Fields(`
 	StatedOutcome Claimed ClaimedSeq Outcome OutcomeReason Tally ClosedAt ClosedSeq Acts AskedBy Repeats Stopped
 	CancelledAt CancelledSeq CancelledBecause KeyLost sessionSeqAtOpening presenceSeq departed tracksPresence
 	electorIndex room amendedInRound statedByImport standingLastWord isImported unnamedElectors hasRevokedProxy
-	secretOptionResult hiding ClosedRecordedAt ReplacedBallots
+	secretOptionResult hiding LastClosedSeq LastClosedRecordedAt ReplacedBallots
 `)
 
 func TestCorrectionKeepsOrResetsEveryField(t *testing.T) {

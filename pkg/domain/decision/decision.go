@@ -202,8 +202,10 @@ type State struct {
 	ClosedAt      time.Time
 	// ClosedSeq is the log sequence of the commit that closed the vote.
 	ClosedSeq uint64
-	// ClosedRecordedAt is when that commit was stored. FirstClosedRecordedAt is the same before any correction.
-	ClosedRecordedAt, FirstClosedRecordedAt time.Time
+	// LastClosedSeq differs from ClosedSeq after a correction in the notebook, which keeps the outcome's place in the log.
+	LastClosedSeq uint64
+	// LastClosedRecordedAt is when that commit was stored. FirstClosedRecordedAt is the same before any correction.
+	LastClosedRecordedAt, FirstClosedRecordedAt time.Time
 	// Acts lists the objections and the steps in the order of the log. HistoryOf says which of the steps stand.
 	Acts []Act
 	// CorrectedActs lists the steps that were corrected or taken back, oldest first. They count for nothing.

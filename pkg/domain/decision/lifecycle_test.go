@@ -148,7 +148,7 @@ func TestCorrectionReplacesTheWholeRecord(t *testing.T) {
 	s.Corrections, s.FirstSeq, fresh.FirstSeq = 0, 0, 0
 	for _, state := range []*decision.State{s, fresh} { // only the positions in the log may differ
 		state.PosedSeq, state.CharterSeq, state.OpenedSeq, state.ClosedSeq, state.Question.Commit = 0, 0, 0, 0, ""
-		state.MinutesSeq = 0
+		state.MinutesSeq, state.LastClosedSeq = 0, 0
 		for id, b := range state.Ballots {
 			b.Seq = 0
 			state.Ballots[id] = b

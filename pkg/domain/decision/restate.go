@@ -284,7 +284,7 @@ func (s *State) finishRestating(correction *Rewrite) {
 		s.Corrected = append(slices.Clip(s.Corrected), *correction)
 	}
 
-	s.ClosedSeq, s.ClosedRecordedAt = was.ClosedSeq, was.ClosedRecordedAt
+	s.ClosedSeq = was.ClosedSeq
 	if s.Phase == Closed {
 		s.OpenedSeq = cmp.Or(was.OpenedSeq, s.OpenedSeq)
 	}

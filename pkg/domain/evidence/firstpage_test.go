@@ -109,7 +109,7 @@ func TestWordOfARow(t *testing.T) {
 
 	march, june := in2026(time.March, 5), in2026(time.June, 4)
 	yes, no := Visit{Confirmed: []eventv1.Matter{plans}}, Visit{Denied: []eventv1.Matter{plans}}
-	corrected := func(d *decisionFacts) { d.closedSeq = 99 }
+	corrected := func(d *decisionFacts) { d.lastClosedSeq = 99 }
 	for name, test := range map[string]struct {
 		group *planningTable
 		want  RowWord

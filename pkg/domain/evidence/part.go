@@ -54,8 +54,10 @@ type decisionFacts struct {
 	denial           denialFacts
 	peers            peerFacts
 	groupRole        groupRole
-	// closedRecordedAt is when the commit closedSeq was stored. firstClosedRecordedAt is the same before any correction.
-	closedRecordedAt, firstClosedRecordedAt time.Time
+	// lastClosedSeq is the commit of the outcome or of its latest correction.
+	lastClosedSeq uint64
+	// lastClosedRecordedAt is when that commit was stored. firstClosedRecordedAt is the same before any correction.
+	lastClosedRecordedAt, firstClosedRecordedAt time.Time
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
@@ -333,7 +335,8 @@ func OfDecision(
 	facts := &decisionFacts{
 		id: d.ID, item: vote.Item, outcome: vote.Outcome, firstSeq: vote.FirstSeq,
 		openedAt: vote.OpenedAt, closedAt: vote.ClosedAt, openedSeq: vote.OpenedSeq, closedSeq: vote.ClosedSeq,
-		closedRecordedAt: vote.ClosedRecordedAt, firstClosedRecordedAt: vote.FirstClosedRecordedAt,
+		lastClosedSeq:        vote.LastClosedSeq,
+		lastClosedRecordedAt: vote.LastClosedRecordedAt, firstClosedRecordedAt: vote.FirstClosedRecordedAt,
 		adopted:          vote.IsAdopted(),
 		fate:             fateOf(vote),
 		fateSince:        fateSince(vote),

@@ -81,7 +81,7 @@ func (d *decisionFacts) wasTakenWithoutUsers() bool {
 func (d *decisionFacts) applyVisits(visits []Visit) {
 	for i := range visits {
 		if visit := &visits[i]; visit.covers(d) {
-			isUncorrected := visit.sheetHas(d.closedSeq, d.closedRecordedAt)
+			isUncorrected := visit.sheetHas(d.lastClosedSeq, d.lastClosedRecordedAt)
 			d.isConfirmedAtVisit = d.isConfirmedAtVisit || isUncorrected && slices.Contains(visit.Confirmed, d.matter)
 			d.isDeniedAtVisit = d.isDeniedAtVisit || slices.Contains(visit.Denied, d.matter)
 			visit.WithoutThemRecorded = visit.WithoutThemRecorded || d.wasTakenWithoutUsers()

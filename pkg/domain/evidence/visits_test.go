@@ -50,7 +50,9 @@ func TestVisitCoversOnlyWhatItsSheetListed(t *testing.T) {
 		"no sheet, recorded on the day":   {time.Time{}, before(nextDay), before(nextDay), true, true},
 		"no sheet, recorded the next day": {time.Time{}, nextDay, nextDay, false, false},
 	} {
-		recorded := func(d *decisionFacts) { d.firstClosedRecordedAt, d.closedRecordedAt = test.recorded, test.corrected }
+		recorded := func(d *decisionFacts) {
+			d.firstClosedRecordedAt, d.lastClosedRecordedAt = test.recorded, test.corrected
+		}
 		facts := table().agree(1, in2026(time.March, 5), recorded).
 			visit(day, Visit{SheetMadeAt: test.sheet, Confirmed: []eventv1.Matter{plans}}).
 			visit(day, Visit{SheetMadeAt: test.sheet, Denied: []eventv1.Matter{plans}}).reading()

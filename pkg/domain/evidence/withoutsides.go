@@ -72,7 +72,7 @@ func (d *decisionFacts) withoutSides() decisionFacts {
 
 	return decisionFacts{
 		id: d.id, item: d.item, closedAt: d.closedAt, firstSeq: d.firstSeq, closedSeq: d.closedSeq,
-		closedRecordedAt: d.closedRecordedAt, firstClosedRecordedAt: d.firstClosedRecordedAt,
+		lastClosedSeq: d.lastClosedSeq, lastClosedRecordedAt: d.lastClosedRecordedAt, firstClosedRecordedAt: d.firstClosedRecordedAt,
 		heldInTavolo: d.heldInTavolo, sessionKind: d.sessionKind, scopeChangedAt: d.scopeChangedAt,
 		matter: d.matter, matterClaim: d.matterClaim,
 		fate: d.fate, fateSince: d.fateSince, request: d.request, result: d.result, implementation: d.implementation,
