@@ -34,8 +34,7 @@ func (r report) departmentAnnex() []doc.Block {
 	byMatter := map[eventv1.Matter][]*apiv1.EvaluatedDecision{}
 	for _, evaluated := range listed {
 		matter := evaluated.Decision.Matter
-		isUncounted := evaluated.Kind == "" && !evaluated.RoleWithheld
-		if isUncounted || !slices.Contains(decision.Matters(), matter) || evaluated.Decision.Summary.GetRequest().GetToOtherBody() {
+		if isUncounted(evaluated) || !slices.Contains(decision.Matters(), matter) || evaluated.Decision.Summary.GetRequest().GetToOtherBody() {
 			matter = eventv1.Matter_MATTER_UNSPECIFIED
 		}
 		byMatter[matter] = append(byMatter[matter], evaluated)
@@ -53,6 +52,14 @@ func (r report) departmentAnnex() []doc.Block {
 		blocks = append(blocks, doc.NewSection("decisions-"+doc.Itoa(int(matter)), doc.Plain(title), table))
 	}
 	return []doc.Block{r.Section("decisions", "page/report-annex", blocks...)}
+}
+
+// isUncounted goes by the outcome alone if the role is withheld, because the other reasons can tell who was there.
+func isUncounted(evaluated *apiv1.EvaluatedDecision) bool {
+	if evaluated.RoleWithheld {
+		return outcometext.LabelOf(evaluated.Decision.Summary) == decision.LabelNoDecision
+	}
+	return evaluated.Kind == ""
 }
 
 // territoryAnnex is empty if the departments are listed by region, or if none decided on plans.

@@ -72,6 +72,20 @@ func TestReportListsTheLatestDecisionsAndTheMethod(t *testing.T) {
 	}
 }
 
+func TestAnnexSetsUndecidedVoteApartDespiteWithheldRole(t *testing.T) {
+	t.Parallel()
+
+	for label, wantApart := range map[string]bool{"no_decision": true, "rejected": false} {
+		input := sampleReport()
+		listed := input.decisions.Decisions[0]
+		listed.Kind, listed.RoleWithheld, listed.Decision.Roles = "", true, nil
+		listed.Decision.Summary.Label = label
+
+		isApart := strings.Contains(reportIn(t, "en", input), "Not in the count")
+		doctest.Want(t, label+" is listed apart", isApart, wantApart)
+	}
+}
+
 func TestReportNamesBothClocksIfTheyDiffer(t *testing.T) {
 	t.Parallel()
 
