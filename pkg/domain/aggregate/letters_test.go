@@ -200,6 +200,14 @@ func TestMeetingCorrectsWhatItHasOnlyHandedOver(t *testing.T) {
 	e.try(t, changedTo(groupAdvises)).Refused("decision/wording-fixed")
 }
 
+func TestReopenedMeetingCannotRewordWhatAnotherHeardAnswered(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	e.beginSecondMeeting()
+	e.must(report("csm:s2", yes), reopenEvening)
+	e.try(t, changedTo(groupAdvises)).Refused("decision/wording-fixed")
+}
+
 func TestAnswerStaysWithTheWordsThatWereAnswered(t *testing.T) {
 	t.Parallel()
 	e := closedEvening(t, agreement(groupAdvises))

@@ -20,8 +20,8 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 
 	_, removalErr := takeBackOutcome(s, id)
 	_, lateRemovalErr := s.takeBackLate()
-	inMeeting, afterClose := s.correctableParts(false, now), s.correctableParts(true, now)
 	_, sessionID, _ := Split(id)
+	inMeeting, afterClose := s.correctableParts(sessionID, false, now), s.correctableParts(sessionID, true, now)
 	comparing{was: s, session: sessionID, isLate: len(s.LateChanges) > 0, now: now}.narrow(inMeeting)
 	comparing{was: s, session: sessionID, isLate: true, now: now}.narrow(afterClose)
 	inMeeting.Removal, afterClose.Removal = removalErr == nil && len(s.LateChanges) == 0, lateRemovalErr == nil
@@ -31,7 +31,7 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 
 	// Members voted on the words of a formal vote, and the notebook could not restate the count of a past one.
 	afterClose.Replacement = !afterClose.Wording && !s.isFormalVote() && !s.isPastVote() && s.mayGiveWay()
-	afterClose.AnswerStays = afterClose.Replacement && s.hasAnswerToItsWords(true)
+	afterClose.AnswerStays = afterClose.Replacement && s.hasAnswerToItsWords(sessionID, true)
 	if h := HistoryOf(s); h.Stage.LacksAnswer() && h.Reply() == nil {
 		inMeeting.WordingWasSent, afterClose.WordingWasSent = s.wasSentInWriting(false), s.wasSentInWriting(true)
 	}
@@ -71,12 +71,14 @@ func (s *State) isOfNotebook() bool {
 		!slices.ContainsFunc(s.Corrected, byFile)
 }
 
-func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.CorrectableParts {
+func (s *State) correctableParts(sessionID string, isLate bool, now time.Time) *commandv1.CorrectableParts {
 	if !s.isOfNotebook() {
 		return &commandv1.CorrectableParts{}
 	}
 
-	fixesWording := func(a Act) bool { return s.isFinalReply(a, isLate) || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED }
+	fixesWording := func(a Act) bool {
+		return s.isFinalReply(a, sessionID, isLate) || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED
+	}
 	isWordingOpen := !slices.ContainsFunc(s.Acts, fixesWording)
 	hasFinding := s.mayHaveFinding(now)
 
@@ -131,9 +133,10 @@ func (s *State) mayHaveFinding(now time.Time) bool {
 }
 
 func (s *State) checkCorrection(
-	diff difference, changed *State, actor *eventv1.Actor, room Room, isLate bool, now time.Time,
+	diff difference, changed *State, cmd *commandv1.Command, room Room, isLate bool, now time.Time,
 ) error {
-	may := s.correctableParts(isLate, now)
+	_, sessionID, _ := Split(outcomeOf(cmd).GetDecision())
+	may := s.correctableParts(sessionID, isLate, now)
 	switch {
 	case isLate && s.hasCount() && !changed.hasCount() && !changed.IsAgreement():
 		return decider.Refuse("decision/hands-stay")
@@ -144,7 +147,7 @@ func (s *State) checkCorrection(
 	case diff.result && !may.Result:
 		return decider.Refuse("decision/result-fixed")
 	}
-	return s.checkOwnBallotsStay(changed, actor, room)
+	return s.checkOwnBallotsStay(changed, cmd.Actor, room)
 }
 
 // checkOwnBallotsStay protects a ballot that its voter confirmed after a dispute, or recorded herself as the note-taker.

@@ -18,7 +18,7 @@ func (c comparing) checkNothingIsLost() error {
 	if c.endsLateRequest() {
 		return decider.Refuse("decision/kind-fixed")
 	}
-	if c.rewords && c.was.hasAnswerToItsWords(c.isLate) {
+	if c.rewords && c.was.hasAnswerToItsWords(c.session, c.isLate) {
 		return decider.Refuse("decision/wording-fixed")
 	}
 	if c.byFile && c.answersUnsentWords() {
@@ -124,7 +124,7 @@ func (s *State) isOnlyOnStartPage() bool {
 
 // firstSendings adds the request's sending to those that are kept, if the correction drops it or moves it on.
 func (c comparing) firstSendings() []*eventv1.FirstSending {
-	if c.heir != c.is && c.was.hasAnswerToItsWords(c.isLate) { // the answered request stays beside the new one, with its days
+	if c.heir != c.is && c.was.hasAnswerToItsWords(c.session, c.isLate) { // the answered request stays beside the new one, with its days
 		return nil
 	}
 

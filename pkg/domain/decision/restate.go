@@ -123,7 +123,7 @@ func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv
 	if diff == (difference{}) {
 		return nil, nil
 	}
-	if err := s.checkCorrection(diff, changed, wanted.cmd.Actor, room, mark != nil, now); err != nil {
+	if err := s.checkCorrection(diff, changed, wanted.cmd, room, mark != nil, now); err != nil {
 		return nil, err
 	}
 

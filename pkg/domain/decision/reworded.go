@@ -46,14 +46,17 @@ func (s *State) MustBeSentAgain() bool { return s.IsAdopted() && HistoryOf(s).Mu
 
 // hasAnswerToItsWords reports whether a reply was recorded beside these very words. An answer that a minutes file
 // reports is about the request as it was made, however the file spells it.
-func (s *State) hasAnswerToItsWords(isLate bool) bool {
-	return s.Request() != nil && slices.ContainsFunc(s.Acts, func(a Act) bool { return a.IsLive() && s.isFinalReply(a, isLate) })
+func (s *State) hasAnswerToItsWords(sessionID string, isLate bool) bool {
+	return s.Request() != nil && slices.ContainsFunc(s.Acts, func(a Act) bool {
+		return a.IsLive() && s.isFinalReply(a, sessionID, isLate)
+	})
 }
 
-// isFinalReply is false for a reply that is still the note-taker's own entry: the meeting wrote it down, has not closed,
-// and sent no letter.
-func (s *State) isFinalReply(a Act, isLate bool) bool {
-	return followup.IsReply(a) && (isLate || a.InSession == "" || s.wasSentInWriting(isLate))
+// isFinalReply is false for a reply that is still the note-taker's own entry: the request's own meeting wrote it down
+// and has not closed, and there was no letter.
+func (s *State) isFinalReply(a Act, sessionID string, isLate bool) bool {
+	isOwnEntry := !isLate && a.InSession != "" && a.InSession == sessionID && !s.wasSentInWriting(isLate)
+	return followup.IsReply(a) && !isOwnEntry
 }
 
 // hasReadWords reports whether the sender of an answer has the request's present words.

@@ -18,8 +18,8 @@ import (
 // CorrectsWording reports whether an outcome in place of another is the same outcome in other words. An answer
 // stays with the words that were answered, so others in their place are a new request.
 func CorrectsWording(old, successor *State) bool {
-	const isLate = true // until the close, an outcome is corrected in place
-	return successor.IsAdopted() && old.hasKindOf(successor) && !old.hasAnswerToItsWords(isLate)
+	const anyMeeting, isLate = "", true // until the close, an outcome is corrected in place
+	return successor.IsAdopted() && old.hasKindOf(successor) && !old.hasAnswerToItsWords(anyMeeting, isLate)
 }
 
 func (s *State) hasKindOf(other *State) bool {
