@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { awaited, standingOf } from "../src/deciding/ballots";
-import { castBy } from "../src/deciding/desk";
+import { castBy, knowsVotersSides } from "../src/deciding/desk";
 import { turnoutOf } from "../src/deciding/turnout";
 import { gain, hundredOf, inHundred, width } from "../src/deciding/hundred";
 import { near } from "../src/deciding/near";
@@ -254,4 +254,10 @@ test("A vote announces no wrong day for its answer", () => {
   const days = (answerBy: string) =>
     kindTerms({ ...usualKind({}), kind: "asked", terms: { ...usualTerms(), answerBy } }).charter.confirmWithinDays;
   assert.deepEqual([inDays(14), inDays(-3), inDays(400), ""].map(days), [14, 0, 0, 0]);
+});
+
+test("A voter who shows no side may be a service user", () => {
+  const staff = { participant: "p1", constituency: "professional", standing: "STANDING_BINDING_VOTE" } as const;
+  assert.ok(knowsVotersSides([staff, { participant: "x1", standing: "STANDING_CONSULTED" }]));
+  assert.ok(!knowsVotersSides([staff, { participant: "x1", standing: "STANDING_BINDING_VOTE" }]));
 });

@@ -72,6 +72,10 @@ const binding = ["STANDING_BINDING_VOTE", "STANDING_CONSENT", "STANDING_VETO", "
 // votes tells whether an elector has a vote: a binding standing, and does not stay out.
 export const votes = (e: ElectorJson): boolean => binding.includes(String(e.standing)) && !e.recused;
 
+// knowsVotersSides is false if a voter shows no side, and so may be a service user.
+export const knowsVotersSides = (electors: ElectorJson[]): boolean =>
+  electors.filter(votes).every((e) => Boolean(e.constituency));
+
 export const advisesHere = (e: ElectorJson): boolean => e.standing === "STANDING_CONSULTED" && Boolean(e.present);
 
 // inRounds tells whether everyone is asked for assent or an objection, instead of a majority.

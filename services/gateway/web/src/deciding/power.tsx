@@ -12,7 +12,7 @@ import { Cell, Head, Row, Table } from "../parts/table";
 import { tone } from "../parts/tone";
 import { Spoken } from "../parts/voice";
 import { type Key, constituency, t } from "../words";
-import { type Desk, inRounds, votes } from "./desk";
+import { type Desk, inRounds, knowsVotersSides, votes } from "./desk";
 import { type Hundred, gain, hundredOf, inHundred, width } from "./hundred";
 import { firstPlan, withRule } from "./plan";
 import { ruleNames } from "./rulenames";
@@ -60,7 +60,8 @@ export function sidesIn(groups: SeatPowerJson[]): Side[] {
 
 function Panel({ of, rule, electors, use }: { of: PowerResponseJson; rule: RuleJson; electors: ElectorJson[]; use: ((rule: RuleJson, kind: string) => void) | undefined }) {
   const groups = of.groups ?? [], sides = sidesIn(groups), users = sides.find((s) => s.who === "users:strict"), all = electors.filter(votes).length;
-  const never = !users || users.alone === "never", onlyTogether = users && !never && users.among === "never";
+  const never = users ? users.alone === "never" : rule.method === "METHOD_SOLE" || knowsVotersSides(electors);
+  const onlyTogether = users && !never && users.among === "never";
   return (
     <>
       {users && <p class="power-says">{usersSay(users, sides, all, rule, electors)}</p>}
