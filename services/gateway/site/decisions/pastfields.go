@@ -57,16 +57,23 @@ func newPastFields(loc doc.Locale, d *minutes.Decision, isVote bool, names map[s
 }
 
 // read writes the form into the decision, and returns the key of the first problem, or "". Only the fields that the
-// sender changed count, because someone else may have corrected others since her page was opened.
+// sender changed count, because someone else may have corrected others since her page was opened. The numbers count
+// together, or two pages could give totals that no one typed.
 func (f *pastFields) read(submitted url.Values) (problemKey string) {
 	initial, _ := url.ParseQuery(submitted.Get("initial")) // a field without a readable initial value counts as changed
+	isChanged := func(field forms.ExtraField) bool {
+		isSame := normalised(submitted.Get(field.Name)) == normalised(initial.Get(field.Name))
+		return submitted.Has(field.Name) && (!initial.Has(field.Name) || !isSame)
+	}
+	changesNumbers := slices.ContainsFunc(f.shown, func(field forms.ExtraField) bool {
+		return field.Type == "number" && isChanged(field)
+	})
+
 	values := url.Values{}
 	for i := range f.shown {
 		field := &f.shown[i]
-		typed := normalised(submitted.Get(field.Name))
-		isUntouched := initial.Has(field.Name) && typed == normalised(initial.Get(field.Name))
-		if submitted.Has(field.Name) && !isUntouched {
-			field.Value = typed
+		if isChanged(*field) || changesNumbers && field.Type == "number" && submitted.Has(field.Name) {
+			field.Value = normalised(submitted.Get(field.Name))
 		}
 		values.Set(field.Name, field.Value)
 	}
