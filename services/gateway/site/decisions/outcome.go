@@ -3,6 +3,8 @@ package decisions
 import (
 	"slices"
 
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/edition"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -188,6 +190,16 @@ func (b Builder) OutcomeReason() string {
 	return reason
 }
 
+// closingTime omits the noon that stands for a whole day in past minutes. Minutes that were approved earlier have it.
+func (b Builder) closingTime() string {
+	at := b.Decision.ClosedAt
+	isWholeDay := b.Decision.FromPastMinutes && at.AsTime().Equal(italy.Noon(at.AsTime()))
+	if isWholeDay && edition.Number(string(b.Locale)) >= edition.AsSaid {
+		return b.Date(at)
+	}
+	return b.Moment(at)
+}
+
 // State returns a sentence about the vote's phase, such as open or closed, with the closing time if it is known.
 func (b Builder) State() string {
 	decision := b.Decision
@@ -208,7 +220,7 @@ func (b Builder) State() string {
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && b.hasOnlyOutcome():
 		return b.Say("page/stated-on", "day", b.Date(decision.ClosedAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && decision.ClosedAt != nil:
-		return b.Say("page/closed-at", "when", b.Moment(decision.ClosedAt))
+		return b.Say("page/closed-at", "when", b.closingTime())
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED:
 		return b.Say("page/closed")
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK:
