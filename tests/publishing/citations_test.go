@@ -1,6 +1,7 @@
 package publishing
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
@@ -148,6 +149,25 @@ func TestCitation_HasTheDepartmentsOfItsPage(t *testing.T) {
 		t.Error("the new signed file has not changed Table 3, so it proves nothing")
 	}
 	cited.expectUnchanged(t, "a new signed file", author)
+}
+
+func TestCitation_LeavesOutDepartmentThatBeganLater(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{Limits: WithoutRateLimits()})
+	importPlanning(server, 2, 1, staffOutvoteUsers)
+	year := testclock.Now().Year()
+	page := fmt.Sprintf("/table3?from=%d-01-01&to=%[1]d-12-31", year-2)
+	first := cite(t, server.Operator(), page)
+
+	server.ImportMinutes(bytes.ReplaceAll(lateDecisionOnPlans("nuovo"), []byte("2025"), fmt.Append(nil, year-1)))
+	server.Operator().ExpectPage(page, nil, http.StatusOK, "Departments: 1 of")
+	if again := cite(t, server.Operator(), page); again.path != first.path {
+		t.Errorf("the same table is cited at %s, want %s", again.path, first.path)
+	}
+
+	beforeAll := fmt.Sprintf("/v1/table3/snapshot?to=%d-12-31", year-3)
+	server.Operator().ExpectPage(beforeAll, url.Values{}, http.StatusBadRequest, "citation/no-department")
 }
 
 // lateDecisionOnPlans returns minutes of 2025 in which service users give their advice on very many plans.

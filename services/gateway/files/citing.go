@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -110,7 +112,11 @@ func (fl *Files) citeTable3(_ http.ResponseWriter, r *http.Request) (*peoplev1.C
 	if err != nil {
 		return nil, export.Table{}, err
 	}
-	table, err := fl.Table3(r.Context(), req.Period, territory)
+	table, err := fl.Table3(r.Context(), proto.CloneOf(req.Period), territory)
+	if err != nil {
+		return nil, export.Table{}, err
+	}
+	local, err := fl.countedLocalDepartments(r.Context(), req, territory, table)
 	if err != nil {
 		return nil, export.Table{}, err
 	}
@@ -120,11 +126,9 @@ func (fl *Files) citeTable3(_ http.ResponseWriter, r *http.Request) (*peoplev1.C
 		Place: cmp.Or(territory.Code, wholeCountry), PlaceIt: name.It, PlaceEn: name.En,
 		Rules: table.Rules, AsOf: table.AsOf, KnownAt: table.KnownAt,
 	}
-	for _, department := range territory.Departments {
-		if !isReceived(department) {
-			citation.Departments = append(citation.Departments,
-				&peoplev1.CitedDepartment{Id: department.Id, Name: export.DepartmentName(department)})
-		}
+	for _, department := range local {
+		citation.Departments = append(citation.Departments,
+			&peoplev1.CitedDepartment{Id: department.Id, Name: export.DepartmentName(department)})
 	}
 	for _, department := range table.Received { // only those whose files answer the request
 		citation.Departments = append(citation.Departments,
@@ -135,6 +139,25 @@ func (fl *Files) citeTable3(_ http.ResponseWriter, r *http.Request) (*peoplev1.C
 	}
 
 	return citation, export.CitedTable3(table), nil
+}
+
+// countedLocalDepartments leaves out the departments that began after the table's period or closed before it. The table
+// says only how many it counts, so their ids take a second query.
+func (fl *Files) countedLocalDepartments(
+	ctx context.Context, req *apiv1.ListRoleLedgerRequest, territory *Territory, table *apiv1.GetTable3Response,
+) ([]*apiv1.WorkspaceView, error) {
+	local := slices.DeleteFunc(slices.Clone(territory.Departments), isReceived)
+	if len(local)+len(table.Received) == int(table.Departments) {
+		return local, nil
+	}
+
+	ledger, err := rpc.ListRoleLedger.Call(ctx, fl.API, req)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(local, func(department *apiv1.WorkspaceView) bool {
+		return !slices.ContainsFunc(ledger.Rows, func(row *apiv1.LedgerRow) bool { return row.Key == department.Id })
+	}), nil
 }
 
 // Table3 returns a territory's Table 3, for its page and for its citation.
