@@ -156,7 +156,7 @@ func originValues() []Value { return labelledValues("origin/", "held_here", "wri
 func (e *Evaluation) votesTable() Table {
 	implementationStates := labelledValues("effect/",
 		evidence.EffectNotAdopted, evidence.EffectUndated, evidence.EffectDueLater, evidence.EffectDone,
-		evidence.EffectNotDone)
+		evidence.EffectNotDone, evidence.EffectOverdue)
 	table := *NewTable("votes", slices.Concat(
 		columns(Text, "workspace", "full_id", "item"), columns(Moment, "closed_at"), codeColumns(roleValues(), "role"),
 		codeColumns(reasonValues(), "reason"), codeColumns(yesNoValues(), "counted"), columns(Decimal, "power"),

@@ -77,7 +77,8 @@ const (
 	EffectUndated    Effect = "no_due_date" // adopted, but no one set a due date or reported on the implementation
 	EffectDueLater   Effect = "due_later"   // the due date is still in the future
 	EffectDone       Effect = "done"
-	EffectNotDone    Effect = "not_done" // the implementation was refused or is overdue
+	EffectNotDone    Effect = "not_done" // the implementation was refused or called off
+	EffectOverdue    Effect = "overdue"  // the due date has passed, and the record does not say that it was done
 )
 
 // Proposal is a proposed agenda item whose proposer is known.
@@ -203,7 +204,6 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf 
 	return vote
 }
 
-// implementationStatus counts refused, called off and overdue as not done.
 func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 	implementation := d.implementation
 	switch {
@@ -219,7 +219,7 @@ func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 		return EffectDueLater
 	}
 
-	return EffectNotDone
+	return EffectOverdue
 }
 
 func (i *itemFacts) result(asOf time.Time) ProposalResult {

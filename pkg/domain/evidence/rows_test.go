@@ -27,7 +27,7 @@ func TestEffectOfADecision(t *testing.T) {
 	}{
 		"no day":                    {implementationFacts{}, EffectUndated},
 		"due tomorrow":              {implementationFacts{due: tomorrow}, EffectDueLater},
-		"overdue, with a reason":    {implementationFacts{due: today, explained: true}, EffectNotDone},
+		"overdue, with a reason":    {implementationFacts{due: today, explained: true}, EffectOverdue},
 		"refused before its day":    {implementationFacts{due: tomorrow, refused: true}, EffectNotDone},
 		"called off before its day": {implementationFacts{due: tomorrow, calledOff: true}, EffectNotDone},
 		"done late":                 {implementationFacts{due: today, done: true}, EffectDone},

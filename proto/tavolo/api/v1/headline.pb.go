@@ -1049,7 +1049,7 @@ type VoteRow struct {
 	Power *float64 `protobuf:"fixed64,6,opt,name=power,proto3,oneof" json:"power,omitempty"`
 	// How it came into the record.
 	Origin Origin `protobuf:"varint,7,opt,name=origin,proto3,enum=tavolo.api.v1.Origin" json:"origin,omitempty"`
-	// What became of it, as a stable code: not_adopted, no_due_date, due_later, done, not_done.
+	// What became of it, as a stable code: not_adopted, no_due_date, due_later, overdue, done, not_done.
 	Effect string `protobuf:"bytes,8,opt,name=effect,proto3" json:"effect,omitempty"`
 	// What else is true of it, as stable codes: planning, working_group, users_voted, few_users, light_votes, vetoed,
 	// reversed, decided_alone, totals_only, relabelled, side_changed, agreement, denied, own_ballots, minutes_approved,

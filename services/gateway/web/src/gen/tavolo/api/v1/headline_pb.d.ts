@@ -658,7 +658,7 @@ export declare type VoteRowJson = {
   origin?: OriginJson;
 
   /**
-   * What became of it, as a stable code: not_adopted, no_due_date, due_later, done, not_done.
+   * What became of it, as a stable code: not_adopted, no_due_date, due_later, overdue, done, not_done.
    *
    * @generated from field: string effect = 8;
    */
