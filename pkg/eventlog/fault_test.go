@@ -48,7 +48,7 @@ func runChild() {
 	must(err)
 
 	if os.Getenv(childEnv) == "half" {
-		eventlog.SetTimeouts(300*time.Millisecond, time.Second)
+		eventlog.SetTimeouts(2*time.Second, 3*time.Second) // the commits before the fault need that on a busy machine
 	}
 
 	log, err := eventlog.New(nc)

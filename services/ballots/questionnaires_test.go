@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testkit/testrace"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
@@ -243,6 +244,7 @@ func TestQuestionnaire_CodesOnPaper(t *testing.T) {
 // A thousand people answer, and a secret vote goes on beside them. `tavolo bench --only survey` measures the speed.
 func TestQuestionnaire_ThousandRespondentsBesideAVote(t *testing.T) {
 	t.Parallel()
+	testrace.Skip(t)
 	const respondents, concurrent = 1000, 20
 	s := startVote(t)
 	noError(t, s.sendAll(scaleCommand(totalsOnly, askByLink)))

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"tavolo/internal/testkit/testrace"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
@@ -16,7 +17,7 @@ import (
 // to show that it still completes. The figures do not matter.
 func TestBench_EveryMeasurementRuns(t *testing.T) {
 	t.Parallel() // most of it is waiting
-	SkipUnderRaceDetector(t)
+	testrace.Skip(t)
 
 	tavolo := ProgramPath(t)
 	year := filepath.Join(t.TempDir(), "year")

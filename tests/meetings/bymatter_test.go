@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"tavolo/internal/testkit/testrace"
 	"tavolo/pkg/sample"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/site"
@@ -24,7 +25,7 @@ import (
 // column or heading must name a matter or a single decision, unless it only explains the word.
 func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 	t.Parallel()
-	SkipUnderRaceDetector(t) // it uses the department of the benchmark
+	testrace.Skip(t) // it uses the department of the benchmark
 
 	history := sample.History{Years: 1, Groups: 2, Seed: 1, LastYear: time.Now().Year() - 1}
 	department, err := bench.OpenDepartment(t.Context(), benchhost.Program{Version: Version},

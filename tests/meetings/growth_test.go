@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/testkit/testrace"
 	"tavolo/pkg/sample"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/benchhost"
@@ -64,7 +65,7 @@ func (r reads) plus(other reads) reads {
 // first feed after the start.
 func countReadsOfScreens(t *testing.T, years int) map[string]reads {
 	t.Helper()
-	SkipUnderRaceDetector(t) // it uses the department of the benchmark
+	testrace.Skip(t) // it uses the department of the benchmark
 
 	// The year seeds the meetings. It lies so far back that no deadline is left for the clerk.
 	history := sample.History{Years: years, Groups: 1, Seed: 1, LastYear: 2024}

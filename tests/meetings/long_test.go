@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/testkit/testrace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -31,7 +32,7 @@ var longItems = []string{Orari + ":primo", Orari + ":secondo", Orari + ":terzo"}
 
 func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	t.Parallel()
-	SkipUnderRaceDetector(t)
+	testrace.Skip(t)
 
 	_, giulia := StartWithExample(t)
 	me := MustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{

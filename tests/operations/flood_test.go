@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/testkit/testrace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -49,7 +50,7 @@ var floodIDs = map[string][]string{
 }
 
 func TestLargestRequests_LeaveTheServerSmall(t *testing.T) {
-	SkipUnderRaceDetector(t)
+	testrace.Skip(t)
 	t.Setenv("GOGC", "") // the tasks raise it for the tests
 
 	for i, route := range floodRoutes() {

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
-	"slices"
 	"sync"
 	"syscall"
 	"testing"
@@ -54,16 +53,6 @@ func PrepareProcess() {
 	// Rare garbage collections save processor time. This process holds many servers, and would grow to 3 GB without a limit.
 	debug.SetGCPercent(400)
 	debug.SetMemoryLimit(1500 << 20)
-}
-
-// SkipUnderRaceDetector is for a test of size or speed. The race detector makes it ten times slower, so that its
-// requests time out, and smaller tests reach the same code.
-func SkipUnderRaceDetector(t *testing.T) {
-	t.Helper()
-	info, ok := debug.ReadBuildInfo()
-	if ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
-		t.Skip("too slow under the race detector")
-	}
 }
 
 // ProgramPath returns the path of tavolo, built from the present source. All test packages share one build.
