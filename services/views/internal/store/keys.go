@@ -26,6 +26,9 @@ const (
 
 // pendingKeys holds the keys and withdrawals that the people service has not confirmed yet.
 type pendingKeys struct {
+	// turn has room for the one flush that may run.
+	turn chan struct{}
+	// mu is never held during a request. A reader of the key store can delay one for seconds, and every commit calls add.
 	mu               sync.Mutex
 	erased, replaced [][]byte
 	withdrawals      []*peoplev1.Withdrawal
@@ -38,6 +41,46 @@ func (p *pendingKeys) add(req *peoplev1.DestroyRequest) {
 	p.withdrawals = append(p.withdrawals, req.Withdrawals...)
 }
 
+// flush sends everything but the keys that are still needed. If a request fails, the rest stays pending for a later retry.
+func (p *pendingKeys) flush(
+	ctx context.Context, isNeeded func(id []byte) bool, send func(*peoplev1.DestroyRequest) error,
+) error {
+	select {
+	case p.turn <- struct{}{}:
+		defer func() { <-p.turn }()
+	case <-ctx.Done(): // no request of this call has failed, and maintain flushes again
+		return nil
+	}
+
+	for {
+		req := p.takeBatch(isNeeded)
+		if !changesList(req) && len(req.ReplacedKeys) == 0 {
+			return nil
+		}
+		if err := send(req); err != nil {
+			p.putBack(req)
+			return err
+		}
+	}
+}
+
+func (p *pendingKeys) takeBatch(isNeeded func(id []byte) bool) *peoplev1.DestroyRequest {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	return &peoplev1.DestroyRequest{
+		Keys: takeKeys(&p.erased, isNeeded), ReplacedKeys: takeKeys(&p.replaced, isNeeded),
+		Withdrawals: takeFirst(&p.withdrawals),
+	}
+}
+
+func (p *pendingKeys) putBack(req *peoplev1.DestroyRequest) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.erased, p.replaced = slices.Concat(req.Keys, p.erased), slices.Concat(req.ReplacedKeys, p.replaced)
+	p.withdrawals = slices.Concat(req.Withdrawals, p.withdrawals)
+}
+
 func changesList(req *peoplev1.DestroyRequest) bool { return len(req.Keys)+len(req.Withdrawals) > 0 }
 
 func (s *Store) destroyKeysWithTimeout(ctx context.Context, workspaceID string, d *database) {
@@ -46,49 +89,34 @@ func (s *Store) destroyKeysWithTimeout(ctx context.Context, workspaceID string, 
 	s.destroyKeys(ctx, workspaceID, d)
 }
 
-// If a request fails, the remaining keys stay pending for a later retry.
+// A name keeps its key until the texts have been searched for it.
 func (s *Store) destroyKeys(ctx context.Context, workspaceID string, d *database) {
-	pending := &d.keysToDestroy
-	pending.mu.Lock()
-	defer pending.mu.Unlock()
-
-	// A name keeps its key until the texts have been searched for it.
-	erased, replaced := setAside(&pending.erased, d.formerNames.needsKey), setAside(&pending.replaced, d.formerNames.needsKey)
-	defer func() {
-		pending.erased, pending.replaced = append(pending.erased, erased...), append(pending.replaced, replaced...)
-	}()
-
-	for len(pending.erased)+len(pending.replaced)+len(pending.withdrawals) > 0 {
-		req := &peoplev1.DestroyRequest{
-			Keys: firstBatch(pending.erased), ReplacedKeys: firstBatch(pending.replaced),
-			Withdrawals: firstBatch(pending.withdrawals),
-		}
-		if _, err := bus.Call(ctx, s.Conn, peoplecall.Destroy, req); err != nil {
-			if s.ctx.Err() == nil {
-				s.Logger.Warn("views: failed to destroy the encryption keys of withdrawn texts; will retry",
-					"workspace", workspaceID, "keys", len(pending.erased)+len(pending.replaced), "error", err)
-			}
-			return
-		}
-
-		pending.erased = slices.Clone(pending.erased[len(req.Keys):])
-		pending.replaced = slices.Clone(pending.replaced[len(req.ReplacedKeys):])
-		pending.withdrawals = slices.Clone(pending.withdrawals[len(req.Withdrawals):])
+	err := d.keysToDestroy.flush(ctx, d.formerNames.needsKey, func(req *peoplev1.DestroyRequest) error {
+		_, err := bus.Call(ctx, s.Conn, peoplecall.Destroy, req)
+		return err
+	})
+	if err != nil && s.ctx.Err() == nil {
+		s.Logger.Warn("views: failed to destroy the encryption keys of withdrawn texts; will retry",
+			"workspace", workspaceID, "error", err)
 	}
 }
 
-func setAside(ids *[][]byte, matches func(id []byte) bool) (aside [][]byte) {
+func takeKeys(ids *[][]byte, isNeeded func(id []byte) bool) (taken [][]byte) {
 	var rest [][]byte
 	for _, id := range *ids {
-		if matches(id) {
-			aside = append(aside, id)
-		} else {
+		if isNeeded(id) || len(taken) == maxKeysPerRequest {
 			rest = append(rest, id)
+		} else {
+			taken = append(taken, id)
 		}
 	}
 
 	*ids = rest
-	return aside
+	return taken
 }
 
-func firstBatch[T any](all []T) []T { return all[:min(len(all), maxKeysPerRequest)] }
+func takeFirst[T any](all *[]T) (taken []T) {
+	n := min(len(*all), maxKeysPerRequest)
+	taken, *all = (*all)[:n], slices.Clone((*all)[n:])
+	return taken
+}

@@ -355,7 +355,7 @@ func (s *Store) openAndFollow(workspaceID string) (*database, error) {
 	if err != nil {
 		return nil, errors.Join(errUnreadable, err, db.Close())
 	}
-	d.formerNames.turn = make(chan struct{}, 1)
+	d.formerNames.turn, d.keysToDestroy.turn = make(chan struct{}, 1), make(chan struct{}, 1)
 	d.formerNames.add(names)
 
 	// Queue the encryption keys of all withdrawn texts for destruction again, in case an older key store was restored.
