@@ -2,6 +2,7 @@ package questionnaires
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -33,6 +34,19 @@ func TestPrivacyNotes_SayWhetherBackupsHoldAnswers(t *testing.T) {
 		}
 		if got := slices.Contains(privacyNotes(loc, nil, view, 0), loc.Say("page/ask-in-backups")); got != want {
 			t.Errorf("the form names the backups = %t, want %t", got, want)
+		}
+	}
+}
+
+func TestConstituencyResults_CallNoLostSideUndeclared(t *testing.T) {
+	t.Parallel()
+	question := &apiv1.QuestionView{
+		Kind: eventv1.QuestionKind_QUESTION_KIND_NUMBER, Constituencies: []*eventv1.ConstituencyResult{{Answered: 14}},
+	}
+	for want, isRestored := range map[string]bool{"Parte non dichiarata (14)": false, "Parte non nota dopo il ripristino (14)": true} {
+		got := constituencyResults(doc.Locale("it"), &apiv1.QuestionnaireView{ClosedByRestore: isRestored}, question)
+		if !strings.HasPrefix(got[0], want) {
+			t.Errorf("constituencyResults = %q, want %q", got, want)
 		}
 	}
 }

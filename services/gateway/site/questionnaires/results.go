@@ -145,7 +145,7 @@ func questionResult(
 	names respondentNames, view *apiv1.QuestionnaireView, question *apiv1.QuestionView,
 ) QuestionResult {
 	result := QuestionResult{
-		Text: question.Text, Constituencies: constituencyResults(names.Locale, question),
+		Text: question.Text, Constituencies: constituencyResults(names.Locale, view, question),
 		Corrections: correctionNotes(names.Locale, question),
 	}
 	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
@@ -247,7 +247,7 @@ func numberResult(loc doc.Locale, question *apiv1.QuestionView) string {
 	return text
 }
 
-func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []string) {
+func constituencyResults(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView) (lines []string) {
 	for _, result := range question.Constituencies {
 		var parts []string
 		for i, count := range result.Counts {
@@ -266,8 +266,11 @@ func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []
 			parts = append(parts, loc.Say("page/ask-median", "n", loc.Decimal(result.Median)))
 		}
 
-		heading := loc.Constituency(result.Constituency) + " (" + doc.Itoa(result.Answered) + ")"
-		lines = append(lines, heading+": "+strings.Join(parts, ", "))
+		side := loc.Constituency(result.Constituency)
+		if view.ClosedByRestore && result.Constituency == "" { // backups omit the sides if one of them is small
+			side = loc.Say("page/ask-restore-side")
+		}
+		lines = append(lines, side+" ("+doc.Itoa(result.Answered)+"): "+strings.Join(parts, ", "))
 	}
 
 	return lines
