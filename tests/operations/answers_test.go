@@ -168,3 +168,17 @@ func TestRestoreDepartment_ClosesWithThePresentAnswers(t *testing.T) {
 	a.expectClosed(open, 8)
 	a.expectCancelled(closed)
 }
+
+func TestRestoreDepartment_NamesALaterQuestionnaireAsLost(t *testing.T) {
+	t.Parallel()
+
+	a := beginAsking(beginOperation(t, 1))
+	only, earlier := a.hosts[0], a.ask(totalsOnly)
+	a.backUp()
+	later := a.ask(totalsOnly)
+	only.front.stop()
+
+	ExpectTexts(t, "restore", only.expect(0, "", a.departmentRestore(DSM)...),
+		earlier+": the first start closes it", later+" was opened after this backup. It is lost, with its answers (7).",
+		"print the codes for questionnaires again")
+}

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"bytes"
 	"maps"
 	"path"
 	"path/filepath"
@@ -8,11 +9,15 @@ import (
 	"strconv"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/internal/storage/erased"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/natsfiles"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/ballots"
 	"tavolo/services/people"
 	"tavolo/services/tavolo/monitor"
@@ -119,6 +124,8 @@ func (r Restore) reportAnswers(t *terminal.Terminal, staged *filler) {
 		}
 
 		switch {
+		case r.workspace != "" && !r.hasQuestionnaire(path.Base(folder)):
+			t.Warn("cli/restore-answers-later", "questionnaire", folder, "n", answers.Opened+lost)
 		case monitor.IsTestCopy(dir) && !r.isUndecided:
 			_ = t.Say("cli/restore-answers-test-copy", "questionnaire", folder)
 		case !isInPlace && staged.mayHaveClosed(folder):
@@ -129,4 +136,18 @@ func (r Restore) reportAnswers(t *terminal.Terminal, staged *filler) {
 			_ = t.Say("cli/restore-answers", "questionnaire", folder, "n", answers.Opened, "lost", lost)
 		}
 	}
+}
+
+// hasQuestionnaire reports whether the department's restored log has opened a questionnaire. It is true of an unreadable
+// log, which the first start reports.
+func (r Restore) hasQuestionnaire(id string) (isOpened bool) {
+	_, err := natsfiles.SurveyStream(r.path(logFolder(r.workspace)), func(_ string, _ uint64, encoded []byte) {
+		commit := &eventv1.Commit{}
+		if !isOpened && bytes.Contains(encoded, []byte(id)) && proto.Unmarshal(encoded, commit) == nil {
+			isOpened = commit.AggregateId == id && slices.ContainsFunc(commit.Events, func(event *eventv1.Event) bool {
+				return event.GetQuestionnaireOpened() != nil
+			})
+		}
+	})
+	return isOpened || err != nil
 }
