@@ -62,10 +62,18 @@ func (s *Store) eraseWhere(ctx context.Context, condition string, args ...any) e
 }
 
 func (s *Store) eraseAndRewrite(ctx context.Context, ids [][]byte) error {
-	if err := s.destroy(ctx, ids, nil); err != nil || len(ids) == 0 {
-		return err
+	if !s.owesRewrite.Swap(false) && len(ids) == 0 {
+		return nil
 	}
-	return s.db.Rewrite(ctx) // SQLite may have left copies of the keys in the file
+
+	err := s.destroy(ctx, ids, nil)
+	if err == nil {
+		err = s.db.Rewrite(ctx) // SQLite may have left copies of the keys in the file
+	}
+	if err != nil {
+		s.owesRewrite.Store(true)
+	}
+	return err
 }
 
 // DestroyListed destroys the keys that the list of erasures has, and that a restore has brought back.

@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tavolo/internal/storage/erased"
@@ -81,6 +82,8 @@ type Store struct {
 	// lastShortID has, by shortIDSeries, a number up to which all short ids are used. None is ever freed, so the next
 	// search can begin there.
 	lastShortID sync.Map
+	// owesRewrite is true after an erasure has failed, because its retry may find no key left to destroy.
+	owesRewrite atomic.Bool
 }
 
 // newKey is a key that is not stored yet.
