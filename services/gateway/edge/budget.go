@@ -25,6 +25,7 @@ const (
 // budgetPart is an amount of memory, of which one sender can hold only a share.
 type budgetPart struct {
 	total      *semaphore.Weighted
+	totalBytes int64
 	shareBytes int64
 	shares     *lru.Cache[string, *semaphore.Weighted] // of recent senders
 	patience   time.Duration
@@ -37,22 +38,24 @@ func newBudgetPart(totalBytes, shareBytes int64, limits Limits) *budgetPart {
 		panic("gateway: create the budget for bodies: " + err.Error())
 	}
 	return &budgetPart{
-		total: semaphore.NewWeighted(totalBytes), shareBytes: shareBytes, shares: shares, patience: limits.WaitTimeout,
+		total: semaphore.NewWeighted(totalBytes), totalBytes: totalBytes, shareBytes: shareBytes, shares: shares,
+		patience: limits.WaitTimeout,
 	}
 }
 
 // reserve takes bytes for the caller in ctx, but at most a whole share. A sender waits for its own share first, so that
 // its backlog never stands in front of other senders.
 func (p *budgetPart) reserve(ctx context.Context, bytes int64) (release func(), err error) {
-	share := semaphore.NewWeighted(p.shareBytes)
-	if existing, found, _ := p.shares.PeekOrAdd(sender(access.CallerFrom(ctx)), share); found {
+	sender, shareBytes := p.shareOf(access.CallerFrom(ctx))
+	share := semaphore.NewWeighted(shareBytes)
+	if existing, found, _ := p.shares.PeekOrAdd(sender, share); found {
 		share = existing
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, p.patience)
 	defer cancel()
 
-	bytes = min(bytes, p.shareBytes)
+	bytes = min(bytes, shareBytes)
 	if share.Acquire(ctx, bytes) != nil {
 		return nil, decider.Refuse("gateway/too-fast")
 	}
@@ -67,10 +70,15 @@ func (p *budgetPart) reserve(ctx context.Context, bytes int64) (release func(), 
 	}, nil
 }
 
-// All callers who are not signed in count as one sender, because they can choose their addresses.
-func sender(caller access.Caller) string {
-	if caller.Operator {
-		return "operator"
+// All callers who are not signed in count as one sender, because they can choose their addresses. They leave a whole
+// share to the others, because a request keeps its bytes for minutes if its response is not read.
+func (p *budgetPart) shareOf(caller access.Caller) (sender string, bytes int64) {
+	sender = cmp.Or(caller.Account, caller.APITokenID)
+	switch {
+	case caller.Operator:
+		return "operator", p.shareBytes
+	case sender == "":
+		return sender, min(p.shareBytes, p.totalBytes-p.shareBytes)
 	}
-	return cmp.Or(caller.Account, caller.APITokenID)
+	return sender, p.shareBytes
 }

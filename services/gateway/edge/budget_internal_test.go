@@ -41,6 +41,18 @@ func TestBudget_SenderHoldsOnlyItsShare(t *testing.T) {
 	})
 }
 
+func TestBudget_StrangersLeaveAWholeShare(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		part := newBudgetPart(workBytes, workShare, DefaultLimits)
+		for _, account := range []string{"", "ada"} {
+			ctx := access.NewContext(t.Context(), &access.RequestContext{Caller: access.Caller{Account: account}})
+			if _, err := part.reserve(ctx, workShare); err != nil {
+				t.Errorf("the largest request of %q: got %v, want room", account, err)
+			}
+		}
+	})
+}
+
 func TestCountValues(t *testing.T) {
 	ballots := &commandv1.CastBallots{Workspace: "d,{", Ballots: []*eventv1.BallotCast{{}, {Participant: "p"}}}
 	binary, err := proto.Marshal(ballots)
