@@ -55,6 +55,8 @@ type BodyLimit struct {
 	FileBytes int64
 	// AnyValues lifts MaxBodyValues.
 	AnyValues bool
+	// Patient lets the body wait for the budget as long as Timeout, because a person would have to send it again.
+	Patient bool
 }
 
 // CheckAPIRequest checks the HTTP method and the content type of a request to the API.
@@ -75,13 +77,18 @@ func CheckAPIRequest(w http.ResponseWriter, r *http.Request, allowGet bool) erro
 // written. Every body is read here.
 //
 // Refusals: gateway/too-large, gateway/file-too-large, gateway/too-many-values, gateway/too-slow and gateway/unreadable;
-// gateway/too-fast and gateway/busy if the budget has no room within Limits.WaitTimeout.
+// gateway/too-fast and gateway/busy if the budget has no room within Limits.WaitTimeout, unless the limit is patient.
 func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit BodyLimit) ([]byte, error) {
 	if r.ContentLength > limit.Bytes {
 		return nil, limit.tooLarge(r.ContentLength)
 	}
-	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(limit.Timeout)); err != nil {
-		return nil, fmt.Errorf("set read deadline: %w", err)
+	if err := allowReading(w, limit.Timeout); err != nil {
+		return nil, err
+	}
+
+	var retryUntil time.Time
+	if limit.Patient {
+		retryUntil = time.Now().Add(limit.Timeout)
 	}
 
 	held := holdingsFrom(r.Context())
@@ -95,11 +102,14 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit BodyLimit) ([]
 	var body bytes.Buffer
 	_, err = body.ReadFrom(io.LimitReader(source, SmallBodyBytes+1))
 	if size := int64(body.Len()); err == nil && size > SmallBodyBytes && size <= limit.Bytes {
-		release, refusal := e.reserve(w, r, e.arrivals, maxSize)
-		if refusal != nil {
-			return nil, refusal
+		release, refusal := reserve(w, r, e.arrivals, maxSize, retryUntil)
+		if refusal == nil {
+			defer release()
 		}
-		defer release()
+		// The wait must not use up the sender's time. After a refusal, the rest of the body is discarded in that time.
+		if err := cmp.Or(refusal, allowReading(w, limit.Timeout)); err != nil {
+			return nil, err
+		}
 
 		body.Grow(int(maxSize-size) + bytes.MinRead)
 		_, err = body.ReadFrom(source)
@@ -119,7 +129,7 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit BodyLimit) ([]
 	}
 
 	cost := int64(body.Cap()) + int64(body.Len())*cmp.Or(limit.Growth, defaultGrowth) + int64(values)*bytesPerValue
-	if err := e.hold(w, r, cost); err != nil {
+	if err := e.hold(w, r, cost, retryUntil); err != nil {
 		return nil, err
 	}
 	return body.Bytes(), nil
@@ -128,15 +138,15 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit BodyLimit) ([]
 // HoldMost reserves the memory for a request whose content the edge cannot measure.
 func (e *Edge) HoldMost(w http.ResponseWriter, r *http.Request) error {
 	defer e.lendSlot(holdingsFrom(r.Context()))()
-	return e.hold(w, r, workShare)
+	return e.hold(w, r, workShare, time.Time{})
 }
 
-func (e *Edge) hold(w http.ResponseWriter, r *http.Request, cost int64) error {
+func (e *Edge) hold(w http.ResponseWriter, r *http.Request, cost int64, retryUntil time.Time) error {
 	if cost <= freeWorkBytes {
 		return nil
 	}
 
-	release, err := e.reserve(w, r, e.work, cost)
+	release, err := reserve(w, r, e.work, cost, retryUntil)
 	if err != nil {
 		return err
 	}
@@ -149,12 +159,25 @@ func (e *Edge) hold(w http.ResponseWriter, r *http.Request, cost int64) error {
 	return nil
 }
 
-func (e *Edge) reserve(w http.ResponseWriter, r *http.Request, part *budgetPart, bytes int64) (func(), error) {
-	release, err := part.reserve(r.Context(), bytes)
-	if err != nil {
-		w.Header().Set("Retry-After", "1")
+// reserve joins the end of the queue with each retry, so that a long wait keeps no smaller request from the room left.
+func reserve(w http.ResponseWriter, r *http.Request, part *budgetPart, bytes int64, retryUntil time.Time) (func(), error) {
+	for {
+		release, err := part.reserve(r.Context(), bytes)
+		if err == nil {
+			return release, nil
+		}
+		if r.Context().Err() != nil || !time.Now().Before(retryUntil) {
+			w.Header().Set("Retry-After", "1")
+			return nil, err
+		}
 	}
-	return release, err
+}
+
+func allowReading(w http.ResponseWriter, timeout time.Duration) error {
+	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(timeout)); err != nil {
+		return fmt.Errorf("set read deadline: %w", err)
+	}
+	return nil
 }
 
 // decompressed returns the body up to one byte beyond the limit, and the most bytes that it can give.

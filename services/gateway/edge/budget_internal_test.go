@@ -1,6 +1,10 @@
 package edge
 
 import (
+	"bytes"
+	"context"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -51,6 +55,54 @@ func TestBudget_StrangersLeaveAWholeShare(t *testing.T) {
 			}
 		}
 	})
+}
+
+// deadlineRecorder remembers the latest deadline for reading.
+type deadlineRecorder struct {
+	*httptest.ResponseRecorder
+	deadline time.Time
+}
+
+func (w *deadlineRecorder) SetReadDeadline(deadline time.Time) error {
+	w.deadline = deadline
+	return nil
+}
+
+func TestRead_PatientBodyOutwaitsAFullBudget(t *testing.T) {
+	const size, timeout = 1 << 20, 3 * time.Minute
+	for _, test := range []struct {
+		name      string
+		isPatient bool
+		fullFor   time.Duration
+		wantCode  string
+	}{
+		{name: "patient", isPatient: true, fullFor: time.Minute},
+		{name: "patient beyond its timeout", isPatient: true, fullFor: time.Hour, wantCode: "gateway/busy"},
+		{name: "ordinary", fullFor: time.Minute, wantCode: "gateway/busy"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				e := &Edge{
+					arrivals: newBudgetPart(arrivalBytes, arrivalShare, DefaultLimits),
+					work:     newBudgetPart(workBytes, workShare, DefaultLimits),
+				}
+				e.arrivals.total.TryAcquire(arrivalBytes)
+				defer time.AfterFunc(test.fullFor, func() { e.arrivals.total.Release(arrivalBytes) }).Stop()
+
+				ctx := access.NewContext(context.WithValue(t.Context(), holdingsKey{}, &holdings{}), &access.RequestContext{})
+				r := httptest.NewRequestWithContext(ctx, http.MethodPost, "/", bytes.NewReader(make([]byte, size)))
+				w := &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
+
+				_, err := e.Read(w, r, BodyLimit{Bytes: size, Timeout: timeout, Patient: test.isPatient})
+				if got := decider.CodeOf(err); got != test.wantCode || (err == nil) != (test.wantCode == "") {
+					t.Errorf("got %v, want the refusal %q", err, test.wantCode)
+				}
+				if left := time.Until(w.deadline); left != timeout {
+					t.Errorf("the sender has %s after the wait, want %s", left, timeout)
+				}
+			})
+		})
+	}
 }
 
 func TestCountValues(t *testing.T) {

@@ -218,7 +218,9 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 	}
 
 	const maxFileBytes = session.DocumentBytesMost
-	data, err := fl.Edge.Read(w, r, edge.BodyLimit{Bytes: maxFileBytes + maxFormFieldBytes, Timeout: uploadTimeout})
+	data, err := fl.Edge.Read(w, r, edge.BodyLimit{
+		Bytes: maxFileBytes + maxFormFieldBytes, Timeout: uploadTimeout, Patient: true,
+	})
 	if err != nil {
 		if decider.CodeOf(err) == "gateway/too-large" {
 			err = tooLargeDocument(max(r.ContentLength, maxFileBytes+1)) // ContentLength may be unknown (-1)
