@@ -98,6 +98,25 @@ func TestLargeRequestsDelayOnlyTheirSender(t *testing.T) {
 	held.Wait()
 }
 
+func TestPowerOfAnAssemblyPaysForItsResponse(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t, func(limits *gateway.Limits) { limits.Edge.WaitTimeout = 200 * time.Millisecond })
+	ada := server.SignIn("ada", Member(TakePart, ""))
+	waiting, release := Hold(server, query.Power, &apiv1.PowerResponse{})
+	const elector = `{"participant":"p","standing":"STANDING_BINDING_VOTE","weight":1}`
+	assembly := `{"electors":[` + elector + strings.Repeat(","+elector, 1999) + `]}`
+
+	var held sync.WaitGroup
+	held.Go(func() { server.Post(apipath.RoleServicePower, assembly, ada...).WantOK() })
+	<-waiting
+
+	wantTooFast(t, server.Post(apipath.RoleServicePower, assembly, ada...))
+
+	release()
+	held.Wait()
+}
+
 func TestValuesOfARequestAreLimited(t *testing.T) {
 	t.Parallel()
 

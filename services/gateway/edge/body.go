@@ -51,6 +51,8 @@ type BodyLimit struct {
 	Message protoreflect.MessageDescriptor
 	// Growth is the memory that each byte can take, if the handler parses it further. 0 means defaultGrowth.
 	Growth int64
+	// ValueBytes is the memory that each value can take, if the response grows with them. 0 means bytesPerValue.
+	ValueBytes int64
 	// FileBytes is the limit of the file that the request carries, or 0. A refusal names this instead of Bytes.
 	FileBytes int64
 	// AnyValues lifts MaxBodyValues.
@@ -128,7 +130,8 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit BodyLimit) ([]
 		return nil, decider.Refuse("gateway/too-many-values", "found", strconv.Itoa(values), "most", strconv.Itoa(MaxBodyValues))
 	}
 
-	cost := int64(body.Cap()) + int64(body.Len())*cmp.Or(limit.Growth, defaultGrowth) + int64(values)*bytesPerValue
+	cost := int64(body.Cap()) + int64(body.Len())*cmp.Or(limit.Growth, defaultGrowth) +
+		int64(values)*cmp.Or(limit.ValueBytes, bytesPerValue)
 	if err := e.hold(w, r, cost, retryUntil); err != nil {
 		return nil, err
 	}

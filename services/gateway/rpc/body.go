@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/draft"
 	"tavolo/pkg/minutes"
@@ -27,6 +28,9 @@ var (
 	documentUpload = upload{maxBytes: draft.MaxBytes}
 )
 
+// powerValueBytes pays for the response of Power, which has 7 MB for 2,000 electors and is copied several times.
+const powerValueBytes = 5 << 10
+
 // BodyLimit returns the limit of the method's requests for a caller who is signed in.
 func (m *Method) BodyLimit(limits edge.Limits) edge.BodyLimit {
 	limit := edge.BodyLimit{Bytes: edge.BodyBytes, Timeout: limits.BodyTimeout, Message: m.Descriptor.Input()}
@@ -36,6 +40,10 @@ func (m *Method) BodyLimit(limits edge.Limits) edge.BodyLimit {
 		limit.FileBytes, limit.Growth, limit.Timeout = m.upload.maxBytes, m.upload.growth, limits.ImportTimeout
 	case hasLists(m.Descriptor.Input()):
 		limit.Bytes = edge.ListBodyBytes
+	}
+
+	if m.Procedure == apipath.RoleServicePower {
+		limit.ValueBytes = powerValueBytes
 	}
 	return limit
 }
