@@ -37,7 +37,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.ListProposals, store.AtSequence(s, listProposals)),
 		bus.Handle(query.ListVoteRules, store.AtSequence(s, listVoteRules)),
 		bus.Handle(query.Dates, store.AtSequence(s, getDates)),
-		bus.Handle(query.ExportMinutes, store.AtSequence(s, exportMinutes)),
+		bus.Handle(query.ExportMinutes, store.AtSequence(s, make(exportTurns, maxExports).export)),
 		bus.Handle(query.PreviewMinutes, store.AtSequence(s, previewMinutes)),
 		bus.Handle(query.IdleSessions, store.CaughtUp(s, listIdleSessions)),
 		bus.Handle(query.Recorded, store.WithReader(s, getRecorded)),

@@ -17,6 +17,24 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
+// maxExports limits the minutes files that are built at once, because one of the largest takes about 60 MB.
+const maxExports = 2
+
+// exportTurns holds a token for each export in progress.
+type exportTurns chan struct{}
+
+func (turns exportTurns) export(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ExportMinutesRequest,
+) (*apiv1.ExportMinutesResponse, error) {
+	select {
+	case turns <- struct{}{}:
+		defer func() { <-turns }()
+		return exportMinutes(ctx, ws, req)
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
 func exportMinutes(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ExportMinutesRequest,
 ) (*apiv1.ExportMinutesResponse, error) {

@@ -26,6 +26,9 @@ const (
 	maxResponseTextBytes = 4 << 20
 	// truncatedLength is the number of characters to which texts are cut once a response exceeds maxResponseTextBytes.
 	truncatedLength = 200
+	// Responses with more than largeResponseBytes of texts share maxBytesInProgress, because building one takes ten
+	// times its texts. The limit spares a meeting's screens, which have at most 256 KiB of speech.
+	largeResponseBytes, maxBytesInProgress = 320 << 10, 4 << 20
 )
 
 // Decrypter decrypts the names and texts of one response. It first collects the encrypted ("sealed") texts, and then
@@ -101,12 +104,35 @@ func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) erro
 		return ""
 	}
 	build(queueForDecryption)
+
+	release, err := d.awaitRoom(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+
 	if err := d.Fetch(ctx); err != nil {
 		return err
 	}
 
 	build(d.Text)
 	return nil
+}
+
+func (d *Decrypter) awaitRoom(ctx context.Context) (release func(), err error) {
+	var bytes int64
+	for _, text := range d.queued {
+		bytes += int64(len(text.Sealed.Ciphertext))
+	}
+	if bytes <= largeResponseBytes {
+		return func() {}, nil
+	}
+
+	room, bytes := d.ws.Reader.Store.largeTexts, min(bytes, maxBytesInProgress)
+	if err := room.Acquire(ctx, bytes); err != nil {
+		return nil, err
+	}
+	return func() { room.Release(bytes) }, nil
 }
 
 // Add queues encrypted texts for the next Fetch.

@@ -1,17 +1,24 @@
 package store
 
 import (
+	"context"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/sync/semaphore"
 
+	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/views/internal/present"
 )
 
 func TestOnlyTheDecrypterDecrypts(t *testing.T) {
@@ -30,6 +37,39 @@ func TestOnlyTheDecrypterDecrypts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestLargeResponsesWaitForRoom(t *testing.T) {
+	t.Parallel()
+
+	synctest.Test(t, func(t *testing.T) {
+		ws := &Workspace{Reader: &Reader{Store: &Store{largeTexts: semaphore.NewWeighted(maxBytesInProgress)}}}
+		withText := func(bytes int) *Decrypter {
+			d := ws.Decrypter()
+			d.Add(decider.Words{Sealed: &eventv1.Sealed{Ciphertext: make([]byte, bytes)}})
+			return d
+		}
+
+		release, err := withText(2 * maxBytesInProgress).awaitRoom(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := withText(largeResponseBytes).awaitRoom(t.Context()); err != nil {
+			t.Errorf("a small response: got %v, want room", err)
+		}
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		err = withText(largeResponseBytes+1).Build(ctx, func(present.Decrypt) {})
+		if !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("a second large response: got %v, want it to wait until its caller has gone", err)
+		}
+
+		release()
+		if _, err := withText(maxBytesInProgress).awaitRoom(t.Context()); err != nil {
+			t.Errorf("after the first response: got %v, want room", err)
+		}
+	})
 }
 
 func TestWordsRespectRequestAndResponseLimits(t *testing.T) {

@@ -23,6 +23,7 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/nats-io/nats.go"
+	"golang.org/x/sync/semaphore"
 
 	"tavolo/internal/figures/region"
 	"tavolo/internal/transport/call/announce"
@@ -101,6 +102,7 @@ type Store struct {
 
 	folds         *foldCache
 	pastDatabases *pastDatabasePool
+	largeTexts    *semaphore.Weighted // the bytes that large responses are decrypting
 	clockWarned   bool
 
 	mu        sync.RWMutex // guards databases
@@ -154,6 +156,7 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 	s := &Store{
 		Options: options, Now: steadyClock.Now, log: log, steadyClock: steadyClock, databases: map[string]*database{},
 		folds: newFoldCache(maxFoldBytes), pastDatabases: newPastDatabasePool(pastDir),
+		largeTexts: semaphore.NewWeighted(maxBytesInProgress),
 	}
 	s.Inbox = &region.Inbox{
 		Dir: options.StatisticsDir, Logger: options.Logger, Now: s.Now, IsLocal: s.Has, Fetcher: options.Fetcher,
