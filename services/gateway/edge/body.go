@@ -108,9 +108,11 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit BodyLimit) ([]
 		if refusal == nil {
 			defer release()
 		}
-		// The wait must not use up the sender's time. After a refusal, the rest of the body is discarded in that time.
-		if err := cmp.Or(refusal, allowReading(w, limit.Timeout)); err != nil {
-			return nil, err
+		if limit.Patient { // the wait must not use up the time for reading the body, or for discarding it
+			refusal = cmp.Or(refusal, allowReading(w, limit.Timeout))
+		}
+		if refusal != nil {
+			return nil, refusal
 		}
 
 		body.Grow(int(maxSize-size) + bytes.MinRead)

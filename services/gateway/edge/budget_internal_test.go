@@ -97,7 +97,7 @@ func TestRead_PatientBodyOutwaitsAFullBudget(t *testing.T) {
 				if got := decider.CodeOf(err); got != test.wantCode || (err == nil) != (test.wantCode == "") {
 					t.Errorf("got %v, want the refusal %q", err, test.wantCode)
 				}
-				if left := time.Until(w.deadline); left != timeout {
+				if left := time.Until(w.deadline); test.isPatient && left != timeout {
 					t.Errorf("the sender has %s after the wait, want %s", left, timeout)
 				}
 			})
