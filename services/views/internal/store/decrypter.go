@@ -119,12 +119,13 @@ func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) erro
 	return nil
 }
 
+// awaitRoom lets a transaction pass: the connections limit those, and a response in progress may need its connection.
 func (d *Decrypter) awaitRoom(ctx context.Context) (release func(), err error) {
 	var bytes int64
 	for _, text := range d.queued {
 		bytes += int64(len(text.Sealed.Ciphertext))
 	}
-	if bytes <= largeResponseBytes {
+	if bytes <= largeResponseBytes || d.ws.snapshotSeq != 0 {
 		return func() {}, nil
 	}
 

@@ -58,6 +58,12 @@ func TestLargeResponsesWaitForRoom(t *testing.T) {
 			t.Errorf("a small response: got %v, want room", err)
 		}
 
+		inTransaction := withText(largeResponseBytes + 1)
+		inTransaction.ws = &Workspace{Reader: ws.Reader, snapshotSeq: 1}
+		if _, err := inTransaction.awaitRoom(t.Context()); err != nil {
+			t.Errorf("a response that holds a connection: got %v, want room", err)
+		}
+
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		err = withText(largeResponseBytes+1).Build(ctx, func(present.Decrypt) {})
