@@ -4,6 +4,9 @@ package power
 // games that are cheap to count would otherwise be free.
 const setupWork = 64
 
+// RoleTableBytes limits a table of every count that a recorded vote causes. Such a count takes about 100 MiB.
+const RoleTableBytes = 16 << 20
+
 // Budget limits several computations together. Each fails with power/too-large if it needs more than is left. A Budget
 // is not safe for concurrent use.
 type Budget struct {

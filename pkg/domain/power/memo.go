@@ -14,7 +14,7 @@ const (
 	powerIndexBytes = 40
 )
 
-// The memos of a process count one large weighted game at a time, because each can take hundreds of MiB. Counts with
+// The memos of a process count one large weighted game at a time, because each can take a hundred MiB. Counts with
 // MaxWork have a lock of their own, so that a caller in a hurry never waits for one.
 var fullCount, limitedCount sync.Mutex
 
@@ -65,9 +65,6 @@ type memoResult struct {
 	err           error
 	wordsComputed int // the cost, in machine words
 }
-
-// All returns the voting power of all voters of g. It caches the result.
-func (m *Memo) All(g Game) ([]Index, error) { return m.AllWithin(g, Budget{Work: MaxWork}) }
 
 // AllWithin returns the voting power of all voters of g, or power/too-large if that exceeds budget.
 func (m *Memo) AllWithin(g Game, budget Budget) ([]Index, error) {

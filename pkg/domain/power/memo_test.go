@@ -23,9 +23,9 @@ func TestMemo_ReturnsTheResultsOfTheFunctions(t *testing.T) {
 		}
 
 		for range 2 {
-			got, err := memo.All(g)
+			got, err := memo.AllWithin(g, power.Budget{Work: power.MaxWork})
 			if err != nil || !reflect.DeepEqual(got, want) {
-				t.Fatalf("Memo.All = %v, %v; want %v", got, err, want)
+				t.Fatalf("Memo.AllWithin = %v, %v; want %v", got, err, want)
 			}
 		}
 	})
@@ -40,7 +40,7 @@ func TestMemo_WorksBeyondItsCapacity(t *testing.T) {
 		for n := range g.Players[2:] {
 			g.Players[2+n].Weights = []int64{0}
 		}
-		if _, err := memo.All(g); err != nil {
+		if _, err := memo.AllWithin(g, power.Budget{Work: power.MaxWork}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -247,7 +247,8 @@ func (s *powerlessSearch) countSwings(maxWork int) {
 		return
 	}
 
-	counter, err := newCoalitionCounter(s.game, Budget{Work: maxWork - s.wordsComputed}, withoutShapley)
+	budget := Budget{Work: maxWork - s.wordsComputed, TableBytes: RoleTableBytes}
+	counter, err := newCoalitionCounter(s.game, budget, withoutShapley)
 	if err != nil {
 		return
 	}

@@ -115,7 +115,7 @@ func TestMemo_RefusesBeyondTheGivenWork(t *testing.T) {
 		if refusal, ok := errors.AsType[*power.Error](err); !ok || refusal.Code != power.CodeTooLarge {
 			t.Errorf("AllWithin 10 words: got %v, want %s", err, power.CodeTooLarge)
 		}
-		if _, err := memo.All(g); err != nil {
+		if _, err := memo.AllWithin(g, power.Budget{Work: power.MaxWork}); err != nil {
 			t.Errorf("All: got %v, want the indices", err)
 		}
 	}

@@ -2,6 +2,8 @@ package role_test
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +25,34 @@ func weighing(id string, weight int, more string) string {
 
 func partyOf(c *role.Case, who string) role.Party {
 	return c.Parties()[slices.IndexFunc(c.Parties(), func(p role.Party) bool { return p.Who == who })]
+}
+
+// This test is not parallel, because it measures the whole process.
+func TestRoleBeyondTheTablesStaysAndTakesLittleMemory(t *testing.T) {
+	const heavyVoters, maxAllocatedMiB = 34, 500
+	random := rand.New(rand.NewPCG(1, 2))
+	people, electorate := "u1", weighing("u1", 1, "ballot: for")
+	for i := range heavyVoters {
+		id := fmt.Sprint("p", i+1)
+		people += " " + id
+		electorate += weighing(id, 5e8+random.IntN(5e8), "ballot: for")
+	}
+	c := caseIn(t, people, decisionYAML(majority, electorate, ""))
+	c.OnlyRoles = true
+
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	judgement, _ := role.JudgeOf(c, "u1")
+	runtime.ReadMemStats(&after)
+
+	if judgement.Role != role.Decisive {
+		t.Errorf("role %s, want it not lowered", judgement.Role)
+	}
+	got := (after.TotalAlloc - before.TotalAlloc) >> 20
+	t.Logf("allocated %d MiB", got)
+	if got > maxAllocatedMiB {
+		t.Errorf("the role allocated %d MiB, want at most %d", got, maxAllocatedMiB)
+	}
 }
 
 func TestRolesInAChoiceAmongOptions(t *testing.T) {

@@ -30,8 +30,8 @@ const (
 	powerlessSearchLimit = 1 << 26
 )
 
-// patientBudget limits a figure of power if the caller can wait. Only a count on which a role depends gets larger tables.
-var patientBudget = power.Budget{Work: power.MaxWork, TableBytes: 16 << 20}
+// patientBudget limits a count of power if the caller can wait, or if a role depends on it.
+var patientBudget = power.Budget{Work: power.MaxWork, TableBytes: power.RoleTableBytes}
 
 // yesNoGame is a yes/no vote in the form that package power analyses. Each voter is a player, except that a bloc of
 // voters who vote alike is a single player.
@@ -73,7 +73,7 @@ func (c *Case) personPower(voter int) (power.Index, error) {
 	if c.powerByPlayer == nil {
 		budget := patientBudget
 		if c.Hurried {
-			budget = power.Budget{Work: quickIndividualWorkLimit}
+			budget.Work = quickIndividualWorkLimit
 		}
 
 		powerIndices, err := c.votingPowerCache().AllWithin(ruleAndVoters.Game, budget)
@@ -100,7 +100,7 @@ func (c *Case) jointPower(voters []int) (power.Index, error) {
 
 	budget := patientBudget
 	if c.Hurried {
-		budget = power.Budget{Work: quickGroupWorkLimit / c.groupCount()}
+		budget.Work = quickGroupWorkLimit / c.groupCount()
 	}
 
 	game, playerOf := c.poll().Game(append(slices.Clone(c.blocs()), voters)...)
@@ -158,7 +158,7 @@ func (c *Case) canChangeResult(g *yesNoGame, voters []int) (power.Verdict, error
 // 0.
 func (c *Case) canChangeResultExact(g *yesNoGame, player int) power.Verdict {
 	allVoters := c.electorateGame()
-	powerIndices, err := c.votingPowerCache().All(allVoters.Game)
+	powerIndices, err := c.votingPowerCache().AllWithin(allVoters.Game, patientBudget)
 	if err != nil { // the electorate is too large for any power to be displayed; finding that out takes about a second
 		return power.Unknown
 	}
@@ -166,7 +166,7 @@ func (c *Case) canChangeResultExact(g *yesNoGame, player int) power.Verdict {
 		return powerIndices[player].Verdict()
 	}
 
-	powerIndex, err := c.votingPowerCache().BanzhafWithin(g.Game, player, power.Budget{Work: power.MaxWork})
+	powerIndex, err := c.votingPowerCache().BanzhafWithin(g.Game, player, patientBudget)
 	if err != nil {
 		return power.Unknown
 	}
