@@ -17,6 +17,7 @@ var (
 var machineClockUsers = map[string]string{
 	"gateway.go":            "it is the default of Options.Clock",
 	"requestlog.go":         "how long a request took",
+	"edge/body.go":          "how long a body has waited for the budget",
 	"edge/proxyfaults.go":   "the pause between two warnings in the log",
 	"live/freshness.go":     "how long the views have been silent",
 	"live/hub.go":           "the pause between two warnings, and how long a topic has had no reader",
