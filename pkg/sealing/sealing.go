@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
@@ -62,6 +63,19 @@ type Marker func(field Field, text markedtext.Text) (marked markedtext.Text, ini
 func SealWithMarks(
 	ctx context.Context, nc *nats.Conn, workspace string, mark Marker, commands ...*commandv1.Command,
 ) error {
+	return sealInParts(ctx, nc, workspace, mark, math.MaxInt, commands)
+}
+
+// SealImport is like SealWithMarks, but takes more texts than the people service does at once, because the file of a
+// long meeting can have more.
+func SealImport(ctx context.Context, nc *nats.Conn, workspace string, mark Marker, commands ...*commandv1.Command) error {
+	const textsPerRequest = 4000
+	return sealInParts(ctx, nc, workspace, mark, textsPerRequest, commands)
+}
+
+func sealInParts(
+	ctx context.Context, nc *nats.Conn, workspace string, mark Marker, textsPerRequest int, commands []*commandv1.Command,
+) error {
 	collector := textCollector{mark: mark}
 	for _, cmd := range commands {
 		collector.commitID = cmd.GetId()
@@ -70,9 +84,13 @@ func SealWithMarks(
 		}
 	}
 
-	ciphertexts, err := requestSealing(ctx, nc, workspace, collector.plaintexts)
-	if err != nil {
-		return err
+	var ciphertexts []*eventv1.Sealed
+	for part := range slices.Chunk(collector.plaintexts, textsPerRequest) {
+		sealed, err := requestSealing(ctx, nc, workspace, part)
+		if err != nil {
+			return err
+		}
+		ciphertexts = append(ciphertexts, sealed...)
 	}
 
 	for _, remove := range collector.emptyTextRemovers {
@@ -88,10 +106,6 @@ func SealWithMarks(
 func requestSealing(
 	ctx context.Context, nc *nats.Conn, workspace string, plaintexts []*peoplev1.Words,
 ) ([]*eventv1.Sealed, error) {
-	if len(plaintexts) == 0 {
-		return nil, nil
-	}
-
 	resp, err := bus.Call(ctx, nc, peoplecall.Seal, &peoplev1.SealRequest{Workspace: workspace, Words: plaintexts})
 	if err == nil && len(resp.Sealed) != len(plaintexts) {
 		refusal := decider.Refuse(bus.CodeInternal, "service", bus.People)

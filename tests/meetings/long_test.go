@@ -13,6 +13,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -131,5 +132,32 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 			t.Fatalf("%s has status %d and %d bytes, want 200 and every text in full: %.500s", path, status, len(body), body)
 		}
 		ExpectTexts(t, path, body, "001 €", "Basta così")
+	}
+}
+
+func TestFileWithThousandsOfTextsImports(t *testing.T) {
+	t.Parallel()
+	testrace.Skip(t)
+	const items, textsOfItem = 26, 200
+
+	file := []byte(`format: tavolo-minutes/1
+department: {id: lungo, name: DSM}
+initiative: {id: g, title: Comitato}
+session: {id: s, opened_at: 2025-03-05, closed_at: 2025-03-05}
+participants: [{id: u1, constituency: user}]
+items:
+`)
+	for item := range items {
+		file = fmt.Appendf(file, "  - id: i%d\n    title: Punto\n    contributions:\n", item)
+		for text := range textsOfItem {
+			file = fmt.Appendf(file, "      - {by: u1, kind: statement, text: Intervento %d.%d}\n", item, text)
+		}
+	}
+
+	server := StartServer(t, node.Options{})
+	server.ImportMinutes(file)
+	exported := MustCallAs[apiv1.ExportMinutesResponse](server.Operator(), &apiv1.ExportMinutesRequest{Workspace: "lungo", Session: "g:s"})
+	if got := strings.Count(string(exported.File), "Intervento "); got != items*textsOfItem {
+		t.Errorf("the export has %d texts, want %d", got, items*textsOfItem)
 	}
 }

@@ -212,7 +212,7 @@ func (im Importer) attemptImport(
 	mark := func(field sealing.Field, text markedtext.Text) (markedtext.Text, string, error) {
 		return markText(text.Typed(), field.MayNameMembers), file.Minutes.Initiative.ID, nil
 	}
-	if err := sealing.SealWithMarks(ctx, im.Conn, workspace, mark, batch.Commands...); err != nil {
+	if err := sealing.SealImport(ctx, im.Conn, workspace, mark, batch.Commands...); err != nil {
 		return nil, err
 	}
 
