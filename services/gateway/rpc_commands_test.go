@@ -228,6 +228,13 @@ func TestConfirmedDeviceCannotChangeOwnVotes(t *testing.T) {
 		Ballots: []*eventv1.BallotCast{{Participant: "me"}, {Participant: "other", EnteredBy: "giulia"}},
 	})
 
+	server.LedgerResponse = func(batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
+		if len(batch.Commands[0].GetCastBallots().Ballots) == 0 {
+			return nil, decider.Refuse("decision/no-ballot")
+		}
+		return &commandv1.Receipt{Sequence: 1, Commits: 1}, nil
+	}
+
 	for voter, code := range map[string]string{"me": "gateway/voted-elsewhere", "other": "", "third": ""} {
 		browser := server.SignIn(voter, Member(TakePart, voter))
 		server.ChangeDevice(voter, func(device *peoplev1.IdentifyResponse) { device.LetIn = true })

@@ -21,6 +21,8 @@ import (
 // the device may not change votes cast on the person's other devices, or end the person's disputes. The same applies to
 // a second account that a facilitator merged (see merging.go), except for the votes that this account cast itself.
 
+var errVotedElsewhere = decider.Refuse("gateway/voted-elsewhere")
+
 // hasUnprovenIdentity reports whether the caller's identity rests only on another person's word. That is so if a
 // facilitator recently vouched for the device, or if a facilitator merged the account and its owner has not yet
 // confirmed the merge.
@@ -70,7 +72,7 @@ func (api *API) protectSecretBallot(ctx context.Context, req *access.Request, cm
 	}
 	isCast := func(ballot *apiv1.OwnBallot) bool { return ballot.Receipt != "" }
 	if slices.ContainsFunc(ballots, isCast) {
-		return decider.Refuse("gateway/voted-elsewhere")
+		return errVotedElsewhere
 	}
 
 	return nil
@@ -105,7 +107,7 @@ func (api *API) protectBallot(ctx context.Context, req *access.Request, cmd *com
 
 	for _, ballot := range decision.Ballots {
 		if isCallersBallot(ballot) && ballot.EnteredBy == "" {
-			return decider.Refuse("gateway/voted-elsewhere")
+			return errVotedElsewhere
 		}
 	}
 

@@ -2,6 +2,8 @@ package rpc
 
 import (
 	"context"
+	"errors"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -51,7 +53,11 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 
 	ctx = req.WithAudience(ctx)
 	if method.prepare != nil {
-		if err := method.prepare(api, ctx, req); err != nil {
+		err := method.prepare(api, ctx, req)
+		if errors.Is(err, errVotedElsewhere) {
+			return api.receiptIfRetry(ctx, method, req, commandID)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -121,6 +127,30 @@ func (api *API) sendCommand(
 	api.Guard.RecordLeaderActivity(req)
 
 	return receipt, nil
+}
+
+// receiptIfRetry answers a ballot that may not replace the recorded one, but may be that very one, sent again after its
+// response was lost. It sends the command without its choices, so that only an id that is already recorded succeeds.
+func (api *API) receiptIfRetry(
+	ctx context.Context, method *Method, req *access.Request, commandID string,
+) (proto.Message, error) {
+	switch cmd := req.Message.(type) {
+	case *commandv1.CastBallots:
+		cmd.Ballots = nil
+	case *commandv1.CastSecretBallot:
+		cmd.Choice, cmd.Selection = eventv1.Choice_CHOICE_UNSPECIFIED, nil
+	default:
+		return nil, errVotedElsewhere
+	}
+
+	receipt, err := api.sendCommand(ctx, method, req, commandID)
+	switch {
+	case err == nil:
+		return receipt, nil
+	case strings.HasPrefix(decider.CodeOf(err), "decision/"):
+		return nil, errVotedElsewhere
+	}
+	return nil, err
 }
 
 // If beforeRedact is not nil, it is called with the unredacted response first.

@@ -1,6 +1,6 @@
 // A member of the committee with two phones, whose lines a test can cut.
 import { phone } from "./committee.mjs";
-import { open, until } from "./tavolo.mjs";
+import { open, until, workspace } from "./tavolo.mjs";
 
 // lineOf returns the switch of a context's connection. Playwright's own leaves open sockets alone.
 async function lineOf(context) {
@@ -46,6 +46,21 @@ export async function joinWithTwoPhones(t, { tavolo, browser, committee }, name)
     participant,
     enter: (path, count = 2) => Promise.all(contexts.slice(0, count).map((c) => phoneOf(c, path))),
   };
+}
+
+// admitPhone returns the context of a new phone, which the facilitator confirms as a member's.
+export async function admitPhone(t, { tavolo, browser, committee }, { session, participant }) {
+  const context = await browser.newContext({ viewport: phone });
+  t.after(() => context.close());
+
+  const group = { workspace, initiative: committee.initiative };
+  const asFacilitator = (method, request) => tavolo.callAs(committee.marta.context, method, { ...group, ...request });
+  const { secret } = await committee.call("AccountService/Invite", { ...group, session });
+  await tavolo.callAs(context, "AccountService/AskBack", { secret, name: "Un telefono nuovo" });
+  const { claims } = await asFacilitator("AccountService/ListArrivals");
+  await asFacilitator("AccountService/ConfirmReturn", { returnId: claims[0].returnId, participant });
+  await tavolo.callAs(context, "AccountService/GetMe", {});
+  return context;
 }
 
 export async function openVote({ call }, { session, item, decision, question, options, ...terms }) {

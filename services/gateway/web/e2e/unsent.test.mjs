@@ -5,7 +5,7 @@ import { foundCommittee } from "./committee.mjs";
 import { accessible, photograph, turn } from "./screens.mjs";
 import { everythingStored, storedWith } from "./stored.mjs";
 import { becomes, holds, open, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
-import { choose, joinWithTwoPhones, mainButton, openVote, tap, vote } from "./twophones.mjs";
+import { admitPhone, choose, joinWithTwoPhones, mainButton, openVote, tap, vote } from "./twophones.mjs";
 
 let tavolo, browser, committee, call;
 before(async () => {
@@ -34,6 +34,7 @@ async function meet(t, name, phoneCount) {
     participant,
     session,
     decision,
+    path,
     phones: await enter(path, phoneCount),
     ask: (terms) => openVote(committee, { session, item: items[0], decision, question, ...terms }),
     moveOn: async () => {
@@ -46,16 +47,19 @@ async function meet(t, name, phoneCount) {
 const shows = (page, selector, text) =>
   becomes(async () => (await page.locator(selector).allInnerTexts()).join("\n"), text);
 
-// voteOffline also lets a minute pass on that phone, so that a busy machine cannot change the order of two choices.
+// letAMinutePass ages what waits on a phone, so that a busy machine cannot change the order of two choices.
+const letAMinutePass = (page) =>
+  page.evaluate(() => {
+    const real = performance.now;
+    performance.now = () => real.call(performance) + 60_000;
+  });
+
 async function voteOffline({ page, cut }, choice) {
   await choose(page, choice);
   await cut();
   await vote(page, choice);
   await shows(page, "main", /Non ancora inviato/);
-  await page.evaluate(() => {
-    const { now } = performance;
-    performance.now = () => now.call(performance) + 60_000;
-  });
+  await letAMinutePass(page);
 }
 
 test("A ballot that missed the close says so everywhere", async (t) => {
@@ -136,6 +140,25 @@ test("The later choice counts, on both phones", async (t) => {
   await shows(first.page, ".unsent", "");
   await until("the outdated confirmation to go", async () => !/Contro/.test(await second.page.innerText(".line")));
 });
+
+for (const boxed of [false, true]) {
+  test(`A confirmed phone's ${boxed ? "secret" : "open"} ballot counts on a retry`, async (t) => {
+    const meeting = await meet(t, boxed ? "Alba" : "Bice", 0);
+    const context = await admitPhone(t, { tavolo, browser, committee }, meeting);
+    const page = await open(context, tavolo.base, meeting.path, "it");
+    await meeting.ask({ boxed });
+    const casting = /Cast(Ballots|SecretBallot)/;
+    const answerTo = async (choice) => {
+      const [response] = await Promise.all([page.waitForResponse(casting), vote(page, choice)]);
+      return response.headers()["tavolo-code"];
+    };
+
+    await page.route(casting, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    assert.equal(await answerTo("Contro"), undefined);
+    await shows(page, ".stage", boxed ? /nell'urna/ : /Hai votato: Contro/);
+    assert.equal(await answerTo("A favore"), "gateway/voted-elsewhere");
+  });
+}
 
 test("The later choice counts among options", async (t) => {
   const { phones, ask } = await meet(t, "Rita", 2);
