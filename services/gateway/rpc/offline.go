@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -19,6 +20,10 @@ const (
 	headerWrittenIn  = "Tavolo-Written-In"
 	headerWrittenAgo = "Tavolo-Written-Ago"
 )
+
+// headerWrittenBefore holds a time of this server's clock, in Unix milliseconds, by which a ballot was chosen. Unlike
+// an age, it still holds after the network has delayed the request.
+const headerWrittenBefore = "Tavolo-Written-Before"
 
 // maxAge only keeps the age within a time.Duration. The ledger dates no entry before its meeting.
 const maxAge = 100 * 365 * 24 * time.Hour
@@ -44,23 +49,40 @@ type (
 
 func (api *API) withOfflineEntry(ctx context.Context, method *Method, header http.Header) (context.Context, error) {
 	session, ago := header.Get(headerWrittenIn), header.Get(headerWrittenAgo)
-	if session == "" && ago == "" {
-		return ctx, nil
-	}
-
-	milliseconds, err := strconv.ParseUint(ago, 10, 63)
-	age := time.Duration(min(int64(milliseconds), maxAge.Milliseconds())) * time.Millisecond
-	isBallot := method.acceptsAge && session == ""
 	switch {
-	case !method.acceptsOffline && !isBallot:
+	case session == "" && method.acceptsAge:
+		return api.WithBallotAge(ctx, header)
+	case session == "" && ago == "":
+		return ctx, nil
+	case !method.acceptsOffline:
 		return ctx, decider.Refuse("gateway/needs-connection")
-	case err != nil || session == "" && !isBallot:
-		return ctx, decider.Refuse("gateway/written-malformed")
-	case isBallot:
-		return context.WithValue(ctx, ballotAgeKey{}, age), nil
 	}
 
+	age, err := parseAge(ago)
+	if err != nil || session == "" {
+		return ctx, decider.Refuse("gateway/written-malformed")
+	}
 	return context.WithValue(ctx, offlineEntryKey{}, offlineEntry{session, api.Now().Add(-age)}), nil
+}
+
+// WithBallotAge gives the ballots that are sent with the returned context the greatest age that the headers state.
+func (api *API) WithBallotAge(ctx context.Context, header http.Header) (context.Context, error) {
+	age, err := parseAge(cmp.Or(header.Get(headerWrittenAgo), "0"))
+	if before := header.Get(headerWrittenBefore); err == nil && before != "" {
+		var unixMilli uint64
+		unixMilli, err = strconv.ParseUint(before, 10, 48)
+		age = max(age, api.Now().Sub(time.UnixMilli(int64(unixMilli))))
+	}
+	if err != nil {
+		return ctx, decider.Refuse("gateway/written-malformed")
+	}
+
+	return context.WithValue(ctx, ballotAgeKey{}, age), nil
+}
+
+func parseAge(text string) (time.Duration, error) {
+	milliseconds, err := strconv.ParseUint(text, 10, 63)
+	return time.Duration(min(int64(milliseconds), maxAge.Milliseconds())) * time.Millisecond, err
 }
 
 // dateOfflineEntry gives cmd its true time. A participant's own commands keep the time of their arrival, so that no one

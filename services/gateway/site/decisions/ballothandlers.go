@@ -111,7 +111,12 @@ func castBallot(r *site.Request) error {
 		command = secretBallotCommand(input, ballot.Participant, ballot)
 	}
 
-	receipt, castErr := r.API.Command(r.Context(), command, commandID)
+	ctx, err := r.API.WithBallotAge(r.Context(), r.Header)
+	if err != nil {
+		return err
+	}
+
+	receipt, castErr := r.API.Command(ctx, command, commandID)
 	if castErr != nil {
 		return r.ShowFormError(castErr, http.StatusConflict, func(status int, problem string) error {
 			if decider.CodeOf(castErr) == "decision/not-open" { // the vote closed in the meantime

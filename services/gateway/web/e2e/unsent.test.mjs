@@ -1,6 +1,7 @@
 // Whatever a member sent from her phone is recorded, waiting, or refused in words that name it.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { now, setClock } from "./clock.mjs";
 import { foundCommittee } from "./committee.mjs";
 import { accessible, photograph, turn } from "./screens.mjs";
 import { everythingStored, storedWith } from "./stored.mjs";
@@ -139,6 +140,61 @@ test("The later choice counts, on both phones", async (t) => {
   for (const { page } of phones) await shows(page, ".dock .one", "Hai votato: A favore. Cambia");
   await shows(first.page, ".unsent", "");
   await until("the outdated confirmation to go", async () => !/Contro/.test(await second.page.innerText(".line")));
+});
+
+// deliverLate lets a ballot arrive as if the network had held it for a further minute.
+function deliverLate(route) {
+  const headers = route.request().headers();
+  const before = Number(headers["tavolo-written-before"]) - 60_000;
+  return route.continue({ headers: { ...headers, "tavolo-written-before": `${before}` } });
+}
+
+test("A ballot that the network delays replaces no later one", async (t) => {
+  const { phones, ask } = await meet(t, "Ugo", 2);
+  const [first, second] = phones;
+  await ask();
+
+  const line = Promise.withResolvers();
+  await first.page.route(/CastBallots/, (route) => line.promise.then(() => deliverLate(route)));
+  await vote(first.page, "A favore");
+  await vote(second.page, "Contro");
+  await shows(second.page, ".line", /registrato: Contro/);
+  line.resolve();
+  await shows(first.page, ".unsent", laterCounts);
+  for (const { page } of phones) await shows(page, ".dock .one", "Hai votato: Contro. Cambia");
+});
+
+test("A clock that is set back makes no ballot younger", async (t) => {
+  const { phones, ask } = await meet(t, "Vera", 2);
+  const [first, second] = phones;
+  await ask();
+
+  await first.page.route(/CastBallots/, (route) => route.abort());
+  await vote(first.page, "A favore");
+  await storedWith(first.page, "CastBallots");
+  await vote(second.page, "Contro");
+  await shows(second.page, ".line", /registrato: Contro/);
+  await setClock(first.context, tavolo.base, now() - 3_600_000);
+  await first.page.reload();
+  await first.page.route(/CastBallots/, deliverLate);
+  await shows(first.page, ".unsent", laterCounts);
+});
+
+test("The later choice counts on the ballot's own page", async (t) => {
+  const { phones, decision, ask } = await meet(t, "Zoe", 2);
+  const [{ page, cut, restore }, second] = phones;
+  await ask({ boxed: true });
+
+  await page.goto(`${tavolo.base}/w/${workspace}/d/${decision}/ballot`);
+  await page.getByLabel("A favore").check();
+  await cut();
+  await page.getByRole("button", { name: "Vota", exact: true }).click();
+  await shows(page, "main", /Non ancora inviato/);
+  await letAMinutePass(page);
+  await vote(second.page, "Contro");
+  await shows(second.page, ".given", /nell'urna/);
+  await restore();
+  await shows(page, ".problem", laterCounts);
 });
 
 for (const boxed of [false, true]) {

@@ -52,7 +52,7 @@ async function send(form: HTMLFormElement, merged: HTMLFormElement, button: HTML
   release = hold(form, button ?? form);
 
   // With this preference, a redirect comes as a header (site/request.go).
-  const response = await post(submission, "return=minimal");
+  const response = await post(submission, { Prefer: "return=minimal" });
   const redirect = response?.getResponseHeader("Location");
   if (redirect) {
     const next = new URL(redirect, submission.action);

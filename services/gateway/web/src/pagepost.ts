@@ -32,7 +32,7 @@ export function submissionOf(form: HTMLFormElement, button: HTMLButtonElement | 
 }
 
 // post resolves to undefined unless Tavolo itself responds. The security policy lets only XMLHttpRequest parse a page.
-export function post({ action, body }: Submission, prefer?: string): Promise<XMLHttpRequest | undefined> {
+export function post({ action, body }: Submission, headers: object): Promise<XMLHttpRequest | undefined> {
   const hasFile = [...body.values()].some((value) => value instanceof File && value.size > 0);
   return new Promise((resolve) => {
     const request = new XMLHttpRequest();
@@ -41,7 +41,7 @@ export function post({ action, body }: Submission, prefer?: string): Promise<XML
     request.onloadend = () => resolve(request.getResponseHeader("Tavolo-Correlation") ? request : undefined);
     request.open("POST", action);
     request.setRequestHeader("Accept", "text/html");
-    if (prefer) request.setRequestHeader("Prefer", prefer);
+    for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
     request.send(body);
   });
 }

@@ -1,5 +1,6 @@
 // Sends the secret forms of the server's pages (site/forms/secrets.go) without a navigation. A browser writes the body of
 // a navigation into its files, so that it can restore the tab.
+import { type Unsent, datingHeaders, thisMoment } from "./offline/outbox/unsent";
 import {
   type Submission,
   keepActions,
@@ -15,6 +16,7 @@ const retryAfter = 2_000; // milliseconds
 
 interface Secret extends Submission {
   notice: Element;
+  chosen: Unsent["chosen"];
 }
 
 // A changed mind replaces what waits, and follows the try that is under way.
@@ -66,8 +68,12 @@ async function sendWaiting(): Promise<void> {
   isSending = true;
   while (waiting) {
     const sent = waiting;
-    const response = await post(sent);
-    if (waiting !== sent) continue;
+    const response = await post(sent, datingHeaders({ chosen: sent.chosen, state: "sending" }));
+    if (waiting !== sent) {
+      // Tavolo dates a slow ballot too late, so that it would seem later than this change of mind.
+      if (waiting && response) waiting.chosen = thisMoment();
+      continue;
+    }
 
     if (response && !passingFailures.includes(response.status)) {
       setWaiting(undefined);
@@ -80,11 +86,14 @@ async function sendWaiting(): Promise<void> {
 }
 
 function submit(form: HTMLFormElement, button: HTMLButtonElement | null): void {
-  const secret = { ...submissionOf(form, button), notice: newNotice(form.dataset.secret) };
+  const secret = { ...submissionOf(form, button), notice: newNotice(form.dataset.secret), chosen: thisMoment() };
   setWaiting(secret);
   if (!isSending) void sendWaiting();
 
-  setTimeout(() => waiting === secret && showNotice(form, secret.notice), noticeAfter);
+  setTimeout(() => {
+    if (waiting !== secret) return;
+    showNotice(form, secret.notice);
+  }, noticeAfter);
 }
 
 export function sendSecretForms(): void {

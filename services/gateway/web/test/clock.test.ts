@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
-import { heard, now } from "../src/clock";
+import { heard, latest, now } from "../src/clock";
 
 const real = Date.now, minute = 60_000;
 afterEach(() => { Date.now = real; });
@@ -28,4 +28,16 @@ test("The time is the server's, however wrong the device's clock is", () => {
   }
   heard(Number.NaN, 0);
   assert.ok(Math.abs(now() - server) <= 400, "an answer without a time says nothing");
+});
+
+test("The latest time outlasts sleep and a clock that is set back", () => {
+  const server = real() + 1000 * minute;
+  let device = real();
+  Date.now = () => device;
+  heard(server, device);
+
+  device += 5 * minute;
+  assert.ok(latest() >= server + 5 * minute, "the phone slept");
+  device -= 60 * minute;
+  assert.ok(latest() >= server, "its clock was set back");
 });

@@ -6,6 +6,7 @@
 //
 // A sending command can become waiting or refused, and a waiting one refused.
 import type { Command } from "../../api";
+import { latest } from "../../clock";
 import type { Message } from "../../words";
 import { isSecret } from "../store/secrets";
 
@@ -39,11 +40,18 @@ interface Moment {
   at: number;
   page: number;
   inPage: number;
+  // The server's clock was no later than this. Unknown is Infinity, which is stored as null.
+  before?: number | null;
 }
 
-export const thisMoment = (): Moment => ({ at: Date.now(), page: performance.timeOrigin, inPage: performance.now() });
+export const thisMoment = (): Moment => ({
+  at: Date.now(),
+  page: performance.timeOrigin,
+  inPage: performance.now(),
+  before: latest(),
+});
 
-export const isFromThisPage = ({ chosen }: Unsent): boolean => chosen?.page === performance.timeOrigin;
+export const isFromThisPage = ({ chosen }: Pick<Unsent, "chosen">): boolean => chosen?.page === performance.timeOrigin;
 
 // isBallot also holds for advice.
 export const isBallot = ({ about }: Unsent): boolean => /^(ballot|advice):/.test(about);
@@ -82,12 +90,16 @@ const ballotFreshFor = 1_000; // milliseconds
 
 // datingHeaders lets the server date an entry back, and tell which of two ballots is the later one. A sending command can
 // be old too, if its page was closed at once.
-export function datingHeaders(unsent: Unsent): Record<string, string> {
+export function datingHeaders(unsent: Pick<Unsent, "written" | "chosen" | "state">): Record<string, string> {
   const { written, chosen, state } = unsent;
   if (chosen) {
     const inPage = isFromThisPage(unsent) ? performance.now() - chosen.inPage : 0;
     const waited = Math.ceil(Math.max(inPage, Date.now() - chosen.at));
-    return state === "sending" && waited < ballotFreshFor ? {} : { "Tavolo-Written-Ago": `${waited}` };
+    const before = (chosen.before ?? Infinity) + ballotFreshFor;
+    return {
+      ...((state !== "sending" || waited >= ballotFreshFor) && { "Tavolo-Written-Ago": `${waited}` }),
+      ...(before < Infinity && { "Tavolo-Written-Before": `${before}` }),
+    };
   }
 
   const age = Math.max(0, Date.now() - (written?.at ?? 0));
