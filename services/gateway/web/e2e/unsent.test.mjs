@@ -195,6 +195,7 @@ test("The later choice counts on the ballot's own page", async (t) => {
   await shows(second.page, ".given", /nell'urna/);
   await restore();
   await shows(page, ".problem", laterCounts);
+  await until("the trace to go", async () => !(await everythingStored(page)).includes("tavolo-outbox"));
 });
 
 for (const boxed of [false, true]) {
@@ -215,6 +216,28 @@ for (const boxed of [false, true]) {
     assert.equal(await answerTo("A favore"), "gateway/voted-elsewhere");
   });
 }
+
+test("An unsent secret answer leaves only that it was unsent", async (t) => {
+  const { phones, session, decision, path } = await meet(t, "Cleo", 1);
+  const [{ page, context, cut, restore }] = phones;
+  const { currentItem: item } = await call("SessionService/GetSession", { session });
+  await call("DecisionService/RecordAgreement", { decision, item, wording: { clear: "Si va al lago." } });
+  await call("SessionService/CloseSession", { session });
+
+  await page.goto(`${tavolo.base}${path}/minutes`);
+  await cut();
+  await page.getByRole("button", { name: "Sì, è andata così" }).click();
+  const trace = await storedWith(page, "web/error-ballot-lost");
+  assert.doesNotMatch(JSON.stringify(trace), RegExp(committee.initiative));
+  await page.close();
+  await restore();
+
+  const next = await open(context, tavolo.base, "/", "it");
+  await shows(next, ".unsent", /Una tua risposta segreta forse non è arrivata/);
+  await photograph(next, "answer-unsure");
+  await next.getByRole("button", { name: "Ho capito" }).click();
+  await shows(next, ".unsent", "");
+});
 
 test("The later choice counts among options", async (t) => {
   const { phones, ask } = await meet(t, "Rita", 2);

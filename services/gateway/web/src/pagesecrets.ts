@@ -1,6 +1,8 @@
 // Sends the secret forms of the server's pages (site/forms/secrets.go) without a navigation. A browser writes the body of
 // a navigation into its files, so that it can restore the tab.
-import { type Unsent, datingHeaders, thisMoment } from "./offline/outbox/unsent";
+import { type Unsent, datingHeaders, thisMoment, toLost } from "./offline/outbox/unsent";
+import { outboxPrefix } from "./offline/store/keys";
+import { store } from "./offline/store/page";
 import {
   type Submission,
   keepActions,
@@ -30,6 +32,15 @@ function setWaiting(secret: Secret | undefined): void {
   waiting = secret;
   if (secret) addEventListener("beforeunload", warn);
   else removeEventListener("beforeunload", warn);
+}
+
+// The trace tells the person's next page that an answer may not have arrived, and neither which one nor where.
+const traceId = `answer-${performance.timeOrigin}`;
+
+function setTrace({ body }: Submission, isUnsent: boolean): void {
+  const account = body.get("person");
+  const trace = toLost({ id: traceId, name: "" as never, request: {}, about: "answer", text: "", state: "waiting" });
+  if (account) store.set(`${outboxPrefix}${account}:${traceId}`, isUnsent ? [Date.now(), trace] : undefined);
 }
 
 const passingFailures = [503, 504]; // not 429, which also refuses a guessed code
@@ -77,6 +88,7 @@ async function sendWaiting(): Promise<void> {
 
     if (response && !passingFailures.includes(response.status)) {
       setWaiting(undefined);
+      setTrace(sent, false);
       show(response, sent.action);
     } else {
       await new Promise((resolve) => setTimeout(resolve, retryAfter));
@@ -93,6 +105,7 @@ function submit(form: HTMLFormElement, button: HTMLButtonElement | null): void {
   setTimeout(() => {
     if (waiting !== secret) return;
     showNotice(form, secret.notice);
+    setTrace(secret, true); // a phone can end a page without telling it
   }, noticeAfter);
 }
 
@@ -108,6 +121,7 @@ export function sendSecretForms(): void {
 
   // A browser can keep a page for Back, and the next person may hold the device by then.
   addEventListener("pagehide", () => {
+    if (waiting) setTrace(waiting, true);
     setWaiting(undefined);
     if (!document.querySelector("form[data-secret]")) return;
 

@@ -103,16 +103,15 @@ function Refused({ command, reason, all }: { command: Command; reason: Message; 
   const why = has(key) && t(key, { ...reason.with, participant });
   const drop = () => outbox().drop(command.id);
 
-  if (isBallot(command)) {
+  if (isBallot(command) || isLost(command)) {
+    const ballotFate = isLost(command) ? "web/ballot-unsure" : "web/ballot-not-counted";
     return (
       <li ref={item} class="refused">
         <div role="alert">
           <p>
-            <strong>
-              {t(isLost(command) ? "web/ballot-unsure" : "web/ballot-not-counted", { ballot: nameOf(command) })}
-            </strong>
+            <strong>{t(isBallot(command) ? ballotFate : "web/answer-unsure", { ballot: nameOf(command) })}</strong>
           </p>
-          <p>{why}</p>
+          <p>{isBallot(command) ? why : t("web/answer-unsure-what")}</p>
           <EarlierBallot refused={command} />
         </div>
         <div class="acts">
