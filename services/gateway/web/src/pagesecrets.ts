@@ -1,8 +1,6 @@
 // Sends the secret forms of the server's pages (site/forms/secrets.go) without a navigation. A browser writes the body of
 // a navigation into its files, so that it can restore the tab.
-import { type Unsent, datingHeaders, thisMoment, toLost } from "./offline/outbox/unsent";
-import { outboxPrefix } from "./offline/store/keys";
-import { store } from "./offline/store/page";
+import { datingHeaders, setAnswerTrace, thisMoment } from "./offline/unsentwork";
 import {
   type Submission,
   keepActions,
@@ -18,7 +16,7 @@ const retryAfter = 2_000; // milliseconds
 
 interface Secret extends Submission {
   notice: Element;
-  chosen: Unsent["chosen"];
+  chosen: ReturnType<typeof thisMoment>;
 }
 
 // A changed mind replaces what waits, and follows the try that is under way.
@@ -34,14 +32,8 @@ function setWaiting(secret: Secret | undefined): void {
   else removeEventListener("beforeunload", warn);
 }
 
-// The trace tells the person's next page that an answer may not have arrived, and neither which one nor where.
-const traceId = `answer-${performance.timeOrigin}`;
-
-function setTrace({ body }: Submission, isUnsent: boolean): void {
-  const account = body.get("person");
-  const trace = toLost({ id: traceId, name: "" as never, request: {}, about: "answer", text: "", state: "waiting" });
-  if (account) store.set(`${outboxPrefix}${account}:${traceId}`, isUnsent ? [Date.now(), trace] : undefined);
-}
+const setTrace = ({ body }: Submission, isUnsent: boolean): void =>
+  setAnswerTrace(`${body.get("person") ?? ""}`, isUnsent);
 
 const passingFailures = [503, 504]; // not 429, which also refuses a guessed code
 

@@ -2,10 +2,12 @@
 import { readDraft, readPastMeeting } from "./drafts";
 import type { Unsent } from "./outbox";
 import { Shelf } from "./outbox/shelf";
+import { toLost } from "./outbox/unsent";
 import { draftPrefix, keysIn, notesPrefix, outboxPrefix, pastPrefix } from "./store/keys";
 import { store } from "./store/page";
 import { isSecret } from "./store/secrets";
 
+export { datingHeaders, thisMoment } from "./outbox/unsent";
 export { catchUp } from "./store/page";
 
 export type WorkKind = "notes" | "entries" | "votes" | "secrets" | "texts" | "drafts" | "past";
@@ -17,6 +19,14 @@ export interface Work {
 
 // hasEntries reports whether anyone's commands or unfinished paragraphs are on this device.
 export const hasEntries = (): boolean => [outboxPrefix, notesPrefix].some((prefix) => store.keys(prefix).length > 0);
+
+// setAnswerTrace tells a person's next page that a secret answer of this page may not have arrived, and neither which
+// one nor where. The trace names no command, and is never sent.
+export function setAnswerTrace(account: string, isUnsent: boolean): void {
+  const id = `answer-${performance.timeOrigin}`;
+  const trace = toLost({ id, name: "" as never, request: {}, about: "answer", text: "", state: "waiting" });
+  if (account) store.set(`${outboxPrefix}${account}:${id}`, isUnsent ? [Date.now(), trace] : undefined);
+}
 
 const keysAfter = (prefix: string): string[] =>
   [...new Set([...store.keys(prefix), ...keysIn("sessionStorage", prefix)])].map((key) => key.slice(prefix.length));
