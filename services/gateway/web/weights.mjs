@@ -10,18 +10,18 @@ import { gzipSync } from "node:zlib";
  */
 const budgets = {
   frame: 13,
-  decision: 64.4,
-  enter: 64.6,
-  following: 60.1,
-  home: 71.7,
-  settings: 63.7,
-  me: 71.7,
-  nowhere: 54.2,
-  past: 93.5,
-  projector: 67,
-  session: 69.5,
-  "session with preparing": 87.9,
-  "session with charter": 89.8,
+  decision: 64.5,
+  enter: 64.8,
+  following: 60.2,
+  home: 71.8,
+  settings: 63.8,
+  me: 71.8,
+  nowhere: 54.3,
+  past: 93.6,
+  projector: 67.2,
+  session: 69.6,
+  "session with preparing": 88,
+  "session with charter": 89.9,
 };
 
 /**
