@@ -101,7 +101,9 @@ func TestEvaluatorsReadEachPersonsRoles(t *testing.T) {
 		marks := evaluator.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv?who="+who, nil, http.StatusOK)
 		ExpectCode(t, "people of "+who, fmt.Sprint(peopleBySide(t, marks)), want)
 	}
-	evaluator.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv?who=group:all", nil, http.StatusBadRequest)
+	for _, who := range []string{"group:all", "constituency:undeclared"} {
+		evaluator.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv?who="+who, nil, http.StatusBadRequest)
+	}
 }
 
 // peopleBySide counts the people in marks.csv, and checks that each row has the year of its day.

@@ -32,7 +32,7 @@ func (q *Queries) getPeopleTable(
 	}
 
 	var view peopletable.View = decision.UserView(s.stakeholders)
-	if side, isOneSide := strings.CutPrefix(s.stakeholders, "constituency:"); isOneSide {
+	if side, isOneSide := strings.CutPrefix(s.stakeholders, "constituency:"); isOneSide && side != "undeclared" {
 		view, s.stakeholders = peopletable.Side(side), evidence.Strict // the rows and the denials are those of service users
 	} else if !evidence.IsUserGroup(s.stakeholders) {
 		return nil, decider.Refuse("evidence/users-only")
