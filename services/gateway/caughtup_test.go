@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/internal/transport/call/query"
 	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/rpc"
@@ -23,7 +24,8 @@ func TestNoChangeAsksViewsThatLag(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, method := range slices.DeleteFunc(methods, (*rpc.Method).ReadOnly) {
+	mayLag := func(m *rpc.Method) bool { return m.ReadOnly() && m.Procedure != apipath.MinutesServiceExportMinutes }
+	for _, method := range slices.DeleteFunc(methods, mayLag) {
 		request, fields := map[string]string{}, method.Descriptor.Input().Fields()
 		for name, id := range ids {
 			if fields.ByTextName(name) != nil {

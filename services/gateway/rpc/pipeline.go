@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -32,7 +33,8 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 	}
 
 	// A change may build on one whose receipt has just left, so whatever its checks ask the views must include that.
-	if !method.ReadOnly() {
+	// A minutes file is often changed and imported again, which would remove what it lacks.
+	if !method.ReadOnly() || method.Procedure == apipath.MinutesServiceExportMinutes {
 		ctx = bus.WithCaughtUp(ctx)
 	}
 

@@ -7591,8 +7591,7 @@ type ExportMinutesRequest struct {
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// Full id of the session.
 	Session string `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
-	// Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit. 0: no
-	// wait.
+	// Sequence number from a receipt. The file has every command that has got its receipt, also without this.
 	AtLeastSequence uint64 `protobuf:"varint,3,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
 	// Leaves out all constituencies, the short ids, and each rule that counts constituencies, whose outcome the file then
 	// states. Only a facilitator can get a file with them.

@@ -4348,8 +4348,7 @@ export declare type ExportMinutesRequestJson = {
   session?: string;
 
   /**
-   * Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit. 0: no
-   * wait.
+   * Sequence number from a receipt. The file has every command that has got its receipt, also without this.
    *
    * @generated from field: uint64 at_least_sequence = 3;
    */
