@@ -63,8 +63,8 @@ test("Preparing saves by itself, and its next step is the invitation", async () 
   for (const title of ["Turni in cucina", "Festa di primavera"]) {
     await page.getByLabel("Scrivi un altro punto").fill(title);
     await page.keyboard.press("Enter");
-    await page.getByRole("heading", { name: title }).waitFor();
-    await page.locator("form:has(#propose-title) [aria-disabled=true]").waitFor({ state: "detached" });
+    await page.locator(".announcer", { hasText: `Proposto: ${title}` }).waitFor();
+    await page.locator("ol.items").getByRole("heading", { name: title }).waitFor();
   }
   await page.getByText("Proposto da Ada").waitFor();
   assert.equal((await meeting()).items[1].proposedBy, "", "the facilitator only typed the second item");
