@@ -101,7 +101,7 @@ test("Whoever ends the meeting while people vote is asked what becomes of the vo
   assert.equal((await decided(counted)).outcome, "OUTCOME_ADOPTED");
   assert.equal((await decided(late)).phase, "DECISION_PHASE_CANCELLED");
   await group.contexts.ada.setOffline(false);
-  await card(ada, late).getByText("Questa votazione è stata annullata").waitFor();
+  await ada.locator(".refused", { hasText: late }).getByText("Questa votazione è stata annullata").waitFor();
   for (const [method, request] of [["PoseDecision", { decision: `${group.session}:d9`, item: group.item, question: { clear: "Ancora una?" } }]]) {
     await assert.rejects(call(`DecisionService/${method}`, request), /meeting-over/);
   }
