@@ -389,11 +389,14 @@ async function pressEveryForm(notice) {
 async function checkFormsOffline(page) {
   if (!(await page.evaluate(() => document.querySelector("body.page main form[method=post]") !== null))) return;
 
+  // A form that got through would leave the page, so its request is stopped too.
+  await page.route("**", (route) => route.abort("internetdisconnected"));
   await page.context().setOffline(true);
   try {
     assert.deepEqual(await page.evaluate(pressEveryForm, "Tavolo non ha confermato l'invio."), []);
   } finally {
     await page.context().setOffline(false);
+    await page.unroute("**");
   }
 }
 
