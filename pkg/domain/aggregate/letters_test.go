@@ -235,3 +235,14 @@ func TestAnswerWithoutALetterStaysWithItsWords(t *testing.T) {
 		t.Error("the yes has moved to words that no one answered")
 	}
 }
+
+func TestTypingErrorIsMendedOnceTheAnswerIsTakenBack(t *testing.T) {
+	t.Parallel()
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(report("", yes))
+	e.try(t, changedTo(groupAdvises)).Refused("decision/wording-fixed")
+
+	e.must(&commandv1.TakeBackStep{Workspace: "dsm", Decision: d1, Sequence: e.history(d1).Answer.Seq})
+	e.must(changedTo(groupAdvises), report("", yes))
+	e.wantLabel(decision.LabelAccepted)
+}
