@@ -125,6 +125,10 @@ func TestDamagedAnswer_FailsTheDrillButNoRestore(t *testing.T) {
 
 	a := beginAsking(beginOperation(t, 1))
 	only, id := a.hosts[0], a.ask(totalsOnly)
+	// The server repairs a new questionnaire's files once, at a time of its own. After a start, that is over.
+	only.front.stop()
+	only.front.start().await(readyText)
+
 	only.expect(terminal.ExitRefused, a.damageAnswer(id), a.nightlyJob()...)
 	only.front.stop()
 	only.front.start().await(readyText)
