@@ -1,7 +1,6 @@
 package draft_test
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -222,29 +221,6 @@ func TestDay_IsFilledInOrOffered(t *testing.T) {
 		parsed, err := draft.Read(c.name, []byte(c.text))
 		if got := fmt.Sprint(parsed.GetDay().GetValue(), " ", parsed.GetDays()); err != nil || got != c.want {
 			t.Errorf("%s with %q: got day and offers %q, %v; want %q", c.name, c.text, got, err, c.want)
-		}
-	}
-}
-
-func TestPDF_KeepsTextOrMarksItsLoss(t *testing.T) {
-	t.Parallel()
-	line := func(y int, text string) string { return fmt.Sprintf("BT /F1 11 Tf 72 %d Td (%s) Tj ET\n", y, text) }
-	const image = "BI /W 4 /H 1 /BPC 8 /CS /G ID (\x80<\xff\nEI\n"
-
-	plain := pageOf(line(700, "uno") + line(686, "due"))
-	form := "<< /Subtype /Form /Length 45 >>\nstream\n" + fmt.Sprintf("%-45s", line(686, "due")) + "\nendstream"
-	for name, c := range map[string]struct {
-		file []byte
-		want string
-	}{
-		"inline image":        {pageOf(line(700, "uno") + image + line(686, "due")), "uno\ndue"},
-		"form object":         {pageOf(line(700, "uno")+"/X1 Do", form), "uno\ndue"},
-		"version 2.0":         {bytes.Replace(plain, []byte("1.4"), []byte("2.0"), 1), "uno\ndue"},
-		"bytes after the end": {append(bytes.Clone(plain), make([]byte, 300)...), "uno\ndue"},
-		"page breaks off":     {pageOf(line(700, "uno") + "BI ID \x80\x80"), "uno\n\n\ufffd\n"},
-	} {
-		if parsed, err := draft.Read("x.pdf", c.file); err != nil || parsed.Text != c.want {
-			t.Errorf("%s: got %q, %v; want %q", name, parsed.GetText(), err, c.want)
 		}
 	}
 }

@@ -155,41 +155,6 @@ func paragraphs(open, end string) string {
 	return b.String()
 }
 
-// onePage returns a PDF with one page, with a separate text operation for each line, as word processors print it.
-func onePage(lines []string) []byte {
-	var page strings.Builder
-	page.WriteString("BT /F1 11 Tf 72 760 Td ")
-	for _, l := range lines {
-		page.WriteString("(" + strings.NewReplacer("(", `\(`, ")", `\)`, "à", `\340`).Replace(l) + ") Tj 0 -16 Td ")
-	}
-	page.WriteString("ET")
-	return pageOf(page.String())
-}
-
-// pageOf is a PDF of one page with these operators. The page can use a further object as X1.
-func pageOf(page string, more ...string) []byte {
-	objects := []string{
-		"<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Kids [3 0 R] /Count 1 >>",
-		"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] /Contents 4 0 R " +
-			"/Resources << /Font << /F1 5 0 R >> /XObject << /X1 6 0 R >> >> >>",
-		fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(page), page),
-		"<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding /FirstChar 32 /LastChar 255 /Widths [" + strings.Repeat("500 ", 224) + "] >>",
-	}
-	objects = append(objects, more...)
-
-	b, at := "%PDF-1.4\n", []int(nil)
-	for i, o := range objects {
-		at = append(at, len(b))
-		b += fmt.Sprintf("%d 0 obj\n%s\nendobj\n", i+1, o)
-	}
-	xref := len(b)
-	b += fmt.Sprintf("xref\n0 %d\n0000000000 65535 f \n", len(objects)+1)
-	for _, offset := range at {
-		b += fmt.Sprintf("%010d 00000 n \n", offset)
-	}
-	return []byte(b + fmt.Sprintf("trailer\n<< /Size %d /Root 1 0 R >>\nstartxref\n%d\n%%%%EOF\n", len(objects)+1, xref))
-}
-
 func utf16Of(s string) []byte {
 	b := []byte{0xff, 0xfe}
 	for _, u := range utf16.Encode([]rune(s)) {

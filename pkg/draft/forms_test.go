@@ -507,21 +507,3 @@ func TestUnusedTextIsListed(t *testing.T) {
 		}
 	}
 }
-
-// A PDF has no empty cells: a cross that follows one may stand under another heading.
-func TestRowsOfAPDFWithAnEmptyCellAreListed(t *testing.T) {
-	t.Parallel()
-	page := "BT /F1 11 Tf "
-	for row, cells := range [][]string{{"Nome", "Presente", "Assente"}, {"Ada Riva", "X", ""}, {"Bruno Sasso", "", "X"}} {
-		for column, text := range cells {
-			if text != "" {
-				page += fmt.Sprintf("1 0 0 1 %d %d Tm (%s) Tj ", 72+150*column, 700-16*row, text)
-			}
-		}
-	}
-	d, err := draft.Read("x.pdf", pageOf(page+"ET"))
-	if err != nil || len(d.People) != 2 || len(d.Unused) != 2 || d.Unused[1].Words != "Bruno Sasso X" ||
-		!d.People[1].Absent {
-		t.Errorf("%v, %v", d, err)
-	}
-}

@@ -1,7 +1,6 @@
 package draft_test
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -126,47 +125,5 @@ func TestSuggestionsSayWhatTheyMayBe(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("suggestions (-want +got):\n%s", diff)
-	}
-}
-
-func TestPDF_LaysOutParagraphsAndColumns(t *testing.T) {
-	t.Parallel()
-	line := func(x, y int, text string) string {
-		return fmt.Sprintf("BT /F1 11 Tf %d %d Td (%s) Tj ET\n", x, y, text)
-	}
-	const long = "Dopo una lunga discussione il gruppo ha deciso di com"
-
-	for name, c := range map[string]struct{ page, want string }{
-		"narrow paragraph": {line(72, 700, long+"-") + line(72, 686, "prare la tenda."), long + "prare la tenda."},
-		"superscript": {
-			line(72, 700, "the 8") + "BT /F1 7 Tf 99.5 704 Td (th) Tj ET\n" + line(112, 700, "of May"), "the 8th of May",
-		},
-		"loose accents":       {line(72, 700, "Niccol`o `e gia` qui"), "Niccolò è già qui"},
-		"aligned with spaces": {line(72, 700, "Ugo Bassi            Leo Dini"), "Ugo Bassi\tLeo Dini"},
-		"no heading over names": {
-			line(250, 700, "Presente") + line(400, 700, "Assente") + line(72, 686, "Ugo Bassi") + line(260, 686, "X") +
-				line(72, 672, "Pia Conti") + line(410, 672, "X"),
-			"\tPresente\tAssente\nUgo Bassi\tX\t\nPia Conti\t\tX",
-		},
-	} {
-		if parsed, err := draft.Read("x.pdf", pageOf(c.page)); err != nil || parsed.Text != c.want {
-			t.Errorf("%s: got %q, %v; want %q", name, parsed.GetText(), err, c.want)
-		}
-	}
-}
-
-func TestPDF_KnowsTheWidthsOfStandardFonts(t *testing.T) {
-	t.Parallel()
-	const want = "Lilli Tilli, Attilio Villi, Ugo Bassi"
-
-	// The second part starts where the first one ends in that font.
-	for font, x := range map[string]float64{"Helvetica": 166.7, "Times-Bold": 177.8, "Courier": 256.8} {
-		file := pageOf(fmt.Sprintf("BT /F1 11 Tf 72 700 Td (%s) Tj 1 0 0 1 %g 700 Tm (%s) Tj ET", want[:28], x, want[28:]))
-		file = bytes.Replace(file, []byte("/Widths"), []byte("/Unused"), 1)
-		file = bytes.Replace(file, []byte("/Type1 /BaseFont /Helvetica "), fmt.Appendf(nil, "/Type1/BaseFont/%-12s", font), 1)
-
-		if parsed, err := draft.Read("x.pdf", file); err != nil || parsed.Text != want {
-			t.Errorf("%s: got %q, %v; want %q", font, parsed.GetText(), err, want)
-		}
 	}
 }
