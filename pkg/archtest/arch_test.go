@@ -193,7 +193,9 @@ var libraryUsers = []struct {
 	{"github.com/prometheus/client_golang", []string{"tavolo/pkg/upkeep"}, "what may be read as a figure is decided in one place"},
 	{"github.com/alecthomas/kong", []string{"tavolo/services/tavolo"}, "only the program has a command line"},
 	{"github.com/xuri/excelize", []string{"tavolo/pkg/draft", "tavolo/pkg/export"}, "workbooks are written in one place, and read in one"},
-	{"github.com/pdfcpu/pdfcpu", []string{"tavolo/pkg/draft", "tavolo/pkg/documents"}, "PDFs are opened only for drafts and attachments"},
+	{"github.com/pdfcpu/pdfcpu", []string{"tavolo/pkg/documents"}, "only an attached PDF is rewritten"},
+	{"github.com/klippa-app/go-pdfium", []string{"tavolo/pkg/draft"}, "only a draft needs the text of a PDF"},
+	{"github.com/tetratelabs/wazero", []string{"tavolo/pkg/draft"}, "PDFium is the only WebAssembly module"},
 	{"go.yaml.in/yaml", []string{"tavolo/pkg/minutes", "tavolo/services/tavolo/natsconfig", "tavolo/services/tavolo/demo", "tavolo/tests/systemtest"}, "minutes files, the passwords of an outside server, and the year of the demo"},
 }
 

@@ -2,12 +2,23 @@ package draft
 
 import (
 	"bytes"
+	"context"
 	"errors"
+	"fmt"
+	"io"
+	"runtime"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
-	"github.com/ledongthuc/pdf"
-	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu"
+	"github.com/klippa-app/go-pdfium"
+	pdfiumerrors "github.com/klippa-app/go-pdfium/errors"
+	"github.com/klippa-app/go-pdfium/references"
+	"github.com/klippa-app/go-pdfium/requests"
+	"github.com/klippa-app/go-pdfium/webassembly"
+	"github.com/tetratelabs/wazero"
+	"github.com/tetratelabs/wazero/api"
+	"github.com/tetratelabs/wazero/experimental"
 )
 
 // pdfPadding has the characters that some web servers put before the header of a PDF.
@@ -17,27 +28,63 @@ func isPDF(data []byte) bool {
 	return bytes.HasPrefix(bytes.TrimLeft(data, pdfPadding), []byte("%PDF-"))
 }
 
-// openPDF returns errBroken if the PDF library panics on a damaged object.
-func openPDF(data []byte) (doc *document, err error) {
-	defer func() {
-		if recover() != nil {
-			doc, err = nil, errBroken
-		}
-	}()
+// pdfiumPool compiles PDFium from WebAssembly when the process reads its first PDF. That takes about four seconds of
+// processor time. The interpreter starts at once, but needs half a second for each page, so it could not read a long
+// file before the timeout.
+var pdfiumPool = sync.OnceValues(func() (pdfium.Pool, error) {
+	const features = api.CoreFeaturesV2 | experimental.CoreFeaturesExceptionHandling
 
-	reader, err := newPDFReader(normalizePDF(data))
+	return webassembly.Init(webassembly.Config{
+		Context:       experimental.WithCompilationWorkers(context.Background(), runtime.GOMAXPROCS(0)),
+		RuntimeConfig: wazero.NewRuntimeConfig().WithCoreFeatures(features),
+		MaxTotal:      1,
+
+		// By default, PDFium would get the whole file system and the output of the process.
+		FSConfig: wazero.NewFSConfig(),
+		Stdout:   io.Discard,
+		Stderr:   io.Discard,
+	})
+})
+
+func openPDF(data []byte) (*document, error) {
+	pool, err := pdfiumPool()
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("compile PDFium: %w", err)
 	}
-	if reader.NumPage() > maxPages {
-		return nil, tooManyPages(reader.NumPage())
+	engine, err := pool.GetInstanceWithContext(context.Background())
+	if err != nil {
+		return nil, fmt.Errorf("start PDFium: %w", err)
+	}
+	defer engine.Close()
+
+	file, err := engine.OpenDocument(&requests.OpenDocument{File: &data})
+	switch {
+	case errors.Is(err, pdfiumerrors.ErrPassword), errors.Is(err, pdfiumerrors.ErrSecurity):
+		return nil, errEncrypted
+	case err != nil:
+		return nil, errBroken
 	}
 
-	doc = &document{inferredCells: true}
+	return readPages(engine, file.Document)
+}
+
+func readPages(engine pdfium.Pdfium, file references.FPDF_DOCUMENT) (*document, error) {
+	pages, err := engine.FPDF_GetPageCount(&requests.FPDF_GetPageCount{Document: file})
+	if err != nil {
+		return nil, errBroken
+	}
+	if pages.PageCount > maxPages {
+		return nil, tooManyPages(pages.PageCount)
+	}
+
+	doc := &document{inferredCells: true}
 	length, hasDamagedPage := 0, false
-	for number := 1; number <= reader.NumPage(); number++ {
-		lines, ok := readPage(reader.Page(number))
-		hasDamagedPage = hasDamagedPage || !ok
+	for index := range pages.PageCount {
+		lines, err := readPage(engine, requests.Page{ByIndex: &requests.PageByIndex{Document: file, Index: index}})
+		hasDamagedPage = hasDamagedPage || err != nil
+		if len(lines) == 0 { // PDFium does not tell a blank page from one whose content it could not decode
+			lines = []string{"", unreadable, ""}
+		}
 
 		for _, line := range lines {
 			doc.lines = append(doc.lines, splitLines(joinAccents(line))...)
@@ -54,75 +101,23 @@ func openPDF(data []byte) (doc *document, err error) {
 	return doc, nil
 }
 
-func newPDFReader(data []byte) (*pdf.Reader, error) {
-	if bytes.Contains(data, []byte("/Encrypt")) {
-		// After any other error, the text reader decides: the word may only be part of the file's content.
-		switch unlocked, err := unlockPDF(data); {
-		case err == nil:
-			data = normalizePDF(unlocked)
-		case errors.Is(err, pdfcpu.ErrWrongPassword), errors.Is(err, pdfcpu.ErrUnsupportedEncryptionFeature):
-			return nil, errEncrypted
-		}
+func readPage(engine pdfium.Pdfium, page requests.Page) ([]string, error) {
+	// Flattening turns filled form fields, typed notes and signatures into text of the page.
+	_, err := engine.FPDFPage_Flatten(&requests.FPDFPage_Flatten{
+		Page: page, Usage: requests.FPDFPage_FlattenUsageNormalDisplay,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("flatten page: %w", err)
 	}
 
-	reader, err := pdf.NewReader(bytes.NewReader(data), int64(len(data)))
-	switch {
-	case errors.Is(err, pdf.ErrInvalidPassword):
-		return nil, errEncrypted
-	case err != nil:
-		return nil, errBroken
+	bounds, err := engine.FPDF_GetPageBoundingBox(&requests.FPDF_GetPageBoundingBox{Page: page})
+	if err != nil {
+		return nil, fmt.Errorf("read page size: %w", err)
 	}
-	return reader, nil
-}
-
-// normalizePDF repairs deviations that PDF viewers accept but the library rejects: bytes before or after the file,
-// version 2.0, and a space after the version. Offsets within the file do not change.
-func normalizePDF(data []byte) []byte {
-	const header = "%PDF-1.7\n"
-
-	data = bytes.Clone(bytes.TrimLeft(data, pdfPadding))
-	if len(data) > len(header) {
-		copy(data, header)
-	}
-	if end := bytes.LastIndex(data, []byte("%%EOF")); end >= 0 {
-		data = data[:end+len("%%EOF")]
+	glyphs, err := readGlyphs(engine, page)
+	if err != nil {
+		return nil, err
 	}
 
-	return data
-}
-
-// readPage returns the lines of a page. If the page is only a picture or is damaged, it appends a line with the
-// unreadable mark. ok is false if the page is damaged.
-func readPage(page pdf.Page) (lines []string, ok bool) {
-	painter := newPainter()
-	ok = painter.paintPage(page)
-
-	lines = layOutPage(painter.characters, pageWidth(page))
-	if !ok || (painter.hasPicture && len(lines) == 0) {
-		lines = append(lines, "", unreadable, "")
-	}
-
-	return lines, ok
-}
-
-// pageAttribute falls back on the value that the page inherits from the page tree.
-func pageAttribute(page pdf.Page, key string) pdf.Value {
-	const maxDepth = 32
-
-	node := page.V
-	for depth := 0; depth < maxDepth && node.Kind() == pdf.Dict && node.Key(key).IsNull(); depth++ {
-		node = node.Key("Parent")
-	}
-
-	return node.Key(key)
-}
-
-// pageWidth returns the width of a page in points, or the width of A4 if the page states none.
-func pageWidth(page pdf.Page) float64 {
-	const a4 = 595 // points
-
-	if box := pageAttribute(page, "MediaBox"); box.Len() == 4 {
-		return box.Index(2).Float64() - box.Index(0).Float64()
-	}
-	return a4
+	return layOutGlyphs(glyphs, bounds.Rect), nil
 }

@@ -10,6 +10,7 @@ import (
 // Distances in em, that is, as multiples of the font size.
 const (
 	wordGapEm        = 0.14 // a wider gap between two characters is a space
+	guessedGapEm     = 0.04 // likewise where PDFium guesses a space, because an italic f reaches into the gap
 	cellGapEm        = 2.0  // a wider gap between two characters separates table cells
 	paragraphGapEm   = 1.9  // a larger distance between two lines usually separates paragraphs
 	maxLineSpacingEm = 2.6  // the largest distance between two lines of one paragraph
@@ -20,6 +21,13 @@ const (
 	minFullLineShare   = 0.7  // a line is full if it ends beyond this share of the page width
 	minProseWidthShare = 0.35 // lines of paragraphs, even in columns, are wider than this share of the page
 )
+
+// character is one character of upright text on a PDF page. Its position, width and font size are in points.
+type character struct {
+	text              string
+	x, y, width, size float64
+	endsWord          bool // as PDFium guesses
+}
 
 // pdfLine is a line of a PDF page: the characters at about the same height.
 type pdfLine struct {
@@ -132,10 +140,10 @@ func (l *pdfLine) splitCells() {
 		text.Reset()
 	}
 
-	afterSpace, inFirstWord := false, true
+	afterSpace, inFirstWord, spaceGapEm := false, true, wordGapEm
 	for _, c := range l.characters {
-		if c.text == " " || c.text == "" {
-			afterSpace = afterSpace || c.text == " "
+		if c.text == " " {
+			afterSpace = true
 			continue
 		}
 
@@ -146,13 +154,17 @@ func (l *pdfLine) splitCells() {
 		case gap > cellGapEm*l.fontSize:
 			endCell()
 			cell.left, inFirstWord = c.x, false
-		case afterSpace || gap > wordGapEm*c.size:
+		case afterSpace || gap > spaceGapEm*c.size:
 			text.WriteByte(' ')
 			inFirstWord = false
 		}
 
 		text.WriteString(c.text)
 		cell.right, afterSpace = c.x+c.width, false
+		spaceGapEm = wordGapEm
+		if c.endsWord {
+			spaceGapEm = guessedGapEm
+		}
 		if inFirstWord {
 			l.firstWordWidth = cell.right - cell.left
 		}

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"testing"
 
+	"tavolo/internal/testkit/testpdf"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/terminal"
@@ -50,6 +51,15 @@ func TestReadDocument_UsesSeparateProcess(t *testing.T) {
 	cancel()
 	if _, err := Read(canceled, &apiv1.ReadDocumentRequest{Text: "Verbale"}); err == nil {
 		t.Error("Read with a canceled context succeeded, want an error")
+	}
+}
+
+func TestReadDocument_RunsPDFiumWithinTheLimits(t *testing.T) {
+	const want = "Verbale del comitato"
+
+	document, err := Read(t.Context(), &apiv1.ReadDocumentRequest{File: []byte(testpdf.New(want, ""))})
+	if got := document.GetText(); err != nil || got != want {
+		t.Errorf("text = %q, %v; want %q", got, err, want)
 	}
 }
 
