@@ -1,5 +1,5 @@
 #!/bin/sh
-# Writes the licences of everything that is in the program: Go modules, and the packages of the web client.
+# Writes the licences of everything that is in the program: Go modules, PDFium, and the packages of the web client.
 set -eu
 texts() { # of the package in $2, called $1
 	printf '==== %s\n\n' "$1"
@@ -12,6 +12,7 @@ texts() { # of the package in $2, called $1
 }
 go list -deps -f '{{with .Module}}{{if .Version}}{{.Path}} {{.Version}}	{{.Dir}}{{end}}{{end}}' ./services/tavolo | sort -u >.package/modules
 while IFS='	' read -r name dir; do texts "$name" "$dir"; done <.package/modules
+cat deploy/package/pdfium-licences.txt # go-pdfium embeds PDFium without its notices
 cd services/gateway/web
 npm ls --omit=dev --all --parseable | tail -n +2 | sort -u >../../../.package/modules
 echo "$PWD/node_modules/bootstrap-italia" >>../../../.package/modules # its styles are built in

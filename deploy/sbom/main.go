@@ -90,9 +90,17 @@ func run(args []string, w io.Writer) error {
 		return err
 	}
 
-	components := append(slices.Concat(goModules(info), npmPackages), component{
-		Type: "library", Ref: "sqlite", Name: "sqlite", Version: sqliteRelease,
-		CPE: "cpe:2.3:a:sqlite:sqlite:" + sqliteRelease + ":*:*:*:*:*:*:*",
+	pdfiumBuild, err := pdfiumVersion()
+	if err != nil {
+		return err
+	}
+
+	components := slices.Concat(goModules(info), npmPackages, []component{
+		{Type: "library", Ref: "pdfium", Name: "pdfium", Version: pdfiumBuild, PURL: "pkg:generic/pdfium@" + pdfiumBuild},
+		{
+			Type: "library", Ref: "sqlite", Name: "sqlite", Version: sqliteRelease,
+			CPE: "cpe:2.3:a:sqlite:sqlite:" + sqliteRelease + ":*:*:*:*:*:*:*",
+		},
 	})
 
 	encoder := json.NewEncoder(w)
@@ -159,22 +167,32 @@ func clientPackages(lock []byte) (components []component, err error) {
 	return slices.CompactFunc(components, isSamePackage), nil
 }
 
-var sqliteVersionPattern = regexp.MustCompile(`(?m)^#define SQLITE_VERSION +"([0-9.]+)"`)
-
 func sqliteVersion() (string, error) {
-	folder, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/mattn/go-sqlite3").Output()
+	return embeddedVersion("github.com/mattn/go-sqlite3", "sqlite3-binding.h", `(?m)^#define SQLITE_VERSION +"([0-9.]+)"`)
+}
+
+// pdfiumVersion returns the number of the Chromium branch with which go-pdfium is built and tested. Its WebAssembly
+// module states no version.
+func pdfiumVersion() (string, error) {
+	return embeddedVersion("github.com/klippa-app/go-pdfium", ".github/workflows/pdfium.pc", `(?m)^Version: ([0-9]+)`)
+}
+
+// embeddedVersion returns the version of the C or C++ library in a Go module. It is the first group of pattern in that
+// file of the module.
+func embeddedVersion(module, file, pattern string) (string, error) {
+	folder, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", module).Output()
 	if err != nil {
-		return "", fmt.Errorf("locate SQLite module: %w", err)
+		return "", fmt.Errorf("locate %s: %w", module, err)
 	}
 
-	source, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(folder)), "sqlite3-binding.h"))
+	source, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(folder)), file))
 	if err != nil {
-		return "", fmt.Errorf("read SQLite header: %w", err)
+		return "", fmt.Errorf("read version in %s: %w", module, err)
 	}
 
-	match := sqliteVersionPattern.FindSubmatch(source)
+	match := regexp.MustCompile(pattern).FindSubmatch(source)
 	if match == nil {
-		return "", errors.New("read SQLite version: sqlite3-binding.h does not define SQLITE_VERSION")
+		return "", fmt.Errorf("read version in %s: %s states none", module, file)
 	}
 
 	return string(match[1]), nil

@@ -118,3 +118,21 @@ func TestRun_WritesTheSameBillTwice(t *testing.T) {
 		t.Errorf("bill = %s, want CycloneDX for version 1.0, ending with a version of sqlite", first)
 	}
 }
+
+func TestPDFiumLicences_AreForTheEmbeddedVersion(t *testing.T) {
+	t.Parallel()
+
+	version, err := pdfiumVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	licences, err := os.ReadFile("../package/pdfium-licences.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	got, _, _ := strings.Cut(string(licences), "\n")
+	if want := "==== PDFium " + version; got != want {
+		t.Errorf("pdfium-licences.txt begins with %q, want %q; check first whether PDFium has new libraries", got, want)
+	}
+}
