@@ -28,14 +28,19 @@ func isPDF(data []byte) bool {
 	return bytes.HasPrefix(bytes.TrimLeft(data, pdfPadding), []byte("%PDF-"))
 }
 
+// compilationWorkers does not grow with the machine, because each worker needs memory within the reader's limit.
+const compilationWorkers = 2
+
 // pdfiumPool compiles PDFium from WebAssembly when the process reads its first PDF. That takes about four seconds of
 // processor time. The interpreter starts at once, but needs half a second for each page, so it could not read a long
 // file before the timeout.
 var pdfiumPool = sync.OnceValues(func() (pdfium.Pool, error) {
 	const features = api.CoreFeaturesV2 | experimental.CoreFeaturesExceptionHandling
 
+	defer runtime.GC() // otherwise the heap would grow to twice the compiler's peak before the next collection
+
 	return webassembly.Init(webassembly.Config{
-		Context:       experimental.WithCompilationWorkers(context.Background(), runtime.GOMAXPROCS(0)),
+		Context:       experimental.WithCompilationWorkers(context.Background(), compilationWorkers),
 		RuntimeConfig: wazero.NewRuntimeConfig().WithCoreFeatures(features),
 		MaxTotal:      1,
 

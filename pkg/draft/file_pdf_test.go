@@ -227,3 +227,21 @@ func TestPDF_KnowsTheWidthsOfStandardFonts(t *testing.T) {
 		checkPDFText(t, font, file, want)
 	}
 }
+
+// The benchmark leaves out the compilation of PDFium, which each process does once.
+func BenchmarkPDF_TenFullPages(b *testing.B) {
+	var page pdfPage
+	for y := 760; y > 200; y -= 14 {
+		page.operators += textAt(72, y, strings.Repeat("Parole ", 10))
+	}
+	file := pdfOf(slices.Repeat([]pdfPage{page}, 10))
+	if _, err := draft.Read("x.pdf", file); err != nil {
+		b.Fatal(err)
+	}
+
+	for b.Loop() {
+		if _, err := draft.Read("x.pdf", file); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
