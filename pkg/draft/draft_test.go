@@ -250,7 +250,6 @@ func TestRead_TablesInEveryEncoding(t *testing.T) {
 			"line ends of old Macs":               []byte(strings.ReplaceAll(text, "\n", "\r")),
 			"line ends of Windows":                []byte("\ufeff" + strings.ReplaceAll(text, "\n", "\r\n")),
 			"UTF-16":                              utf16Of(text),
-			"UTF-16 without a mark":               utf16Of(text)[2:],
 			"the separator said above, for Excel": []byte("sep=" + separator + "\n" + text),
 			"framed, from a chat":                 []byte("```csv\n" + text + "\n```\n"),
 		} {

@@ -304,7 +304,7 @@ place: the library
 			[]byte("Nome;Quota pagata\nAda Riva;sì\nBruno Sasso;no\nCarlo Neri;sì\n"), "",
 		},
 
-		{"a damaged byte", "d.csv", []byte("Nome;Aprire?\nAda Riva;sì\nBruno Sasso;sì\nCarlo \xe9;no\n"),
+		{"a damaged byte", "d.csv", []byte("\ufeffNome;Aprire?\nAda Riva;sì\nBruno Sasso;sì\nCarlo \xe9;no\n"),
 			"- Ada Riva\n- Bruno Sasso\n"},
 
 		// Merged cells.

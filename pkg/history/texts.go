@@ -13,11 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"tavolo/pkg/decider"
+	"tavolo/pkg/textfile"
 )
 
 // This file extracts the text from web pages, feeds, workbooks and data packages, so that Find can search it for
@@ -34,13 +31,8 @@ func isZIP(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")
 // ends, and blank space after a line or around the text. Callers verify and parse only the result, so changed content
 // fails.
 func AsSigned(text string) string {
-	if decoded, _, err := transform.String(unicode.BOMOverride(transform.Nop), text); err == nil {
-		text = decoded
-	}
-	const windowsSignatureLine = "\n\x97 " + keyName
-	if strings.Contains(text, windowsSignatureLine) {
-		text, _ = charmap.Windows1252.NewDecoder().String(text) // accepts every byte
-	}
+	decoded, _ := textfile.Decode([]byte(text))
+	text = string(decoded)
 
 	var lines strings.Builder
 	for line := range strings.Lines(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) {

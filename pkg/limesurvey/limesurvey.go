@@ -16,12 +16,8 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"tavolo/pkg/decider"
+	"tavolo/pkg/textfile"
 )
 
 // Limits of an archive. docs/rules/asking.md states them.
@@ -196,13 +192,12 @@ func unpack(f *zip.File) (content []byte, err error) {
 // record is one row of a table in a LimeSurvey file, by field name.
 type record map[string]string
 
-// LimeSurvey writes UTF-8, but Windows editors may save a file differently.
-func decodeDeclared(label string, in io.Reader) (io.Reader, error) {
+// acceptDeclared accepts the encodings that textfile.Decode has already converted. LimeSurvey writes UTF-8, but Windows
+// editors may save a file differently.
+func acceptDeclared(label string, in io.Reader) (io.Reader, error) {
 	switch strings.ToLower(label) {
-	case "utf-16": // readTables has already converted the input to UTF-8, based on its byte-order mark
+	case "utf-16", "windows-1252", "iso-8859-1":
 		return in, nil
-	case "windows-1252", "iso-8859-1":
-		return charmap.Windows1252.NewDecoder().Reader(in), nil
 	}
 	return nil, errUnreadable
 }
@@ -219,9 +214,9 @@ func readTables(data []byte) (map[string][]record, error) {
 	var text strings.Builder
 	hasElement := false
 
-	toUTF8 := unicode.BOMOverride(encoding.Nop.NewDecoder())
-	decoder := xml.NewDecoder(transform.NewReader(bytes.NewReader(data), toUTF8))
-	decoder.CharsetReader = decodeDeclared
+	data, _ = textfile.Decode(data)
+	decoder := xml.NewDecoder(bytes.NewReader(data))
+	decoder.CharsetReader = acceptDeclared
 	for {
 		token, err := decoder.Token()
 		if errors.Is(err, io.EOF) && hasElement { // rows are not required, because a survey may have no responses

@@ -4,19 +4,17 @@ import (
 	"bytes"
 	"regexp"
 	"strings"
-	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"tavolo/pkg/textfile"
 )
 
-// This file decodes text as editors, Windows and word processors save it. A byte-order mark determines the encoding.
-// Windows-1252 is assumed only if the bytes look like Italian text in that code page and in no other.
+// This file undoes what editors, chats and word processors do to a text.
 
-// decodeText converts data to UTF-8 and removes a surrounding Markdown code fence. Data in an unknown encoding is not
-// converted; checkIsText rejects it later.
-func (r *reader) decodeText(data []byte) []byte { return withoutFence(r.toUTF8(data)) }
+// DecodeText converts a text file to UTF-8, and removes a surrounding Markdown code fence.
+func DecodeText(data []byte) (text []byte, isWindows bool) {
+	text, isWindows = textfile.Decode(data)
+	return withoutFence(text), isWindows
+}
 
 // fencePattern matches the first or last line of a Markdown code block, which remains when people copy text from a
 // page or a chat.
@@ -48,72 +46,6 @@ func withoutFence(data []byte) []byte {
 	}
 
 	return data
-}
-
-func (r *reader) toUTF8(data []byte) []byte {
-	switch {
-	case bytes.HasPrefix(data, byteOrderMark):
-		return data[len(byteOrderMark):]
-	case isUTF16(data):
-		defaultOrder := unicode.LittleEndian // a byte-order mark overrides this
-		if data[0] == 0 {
-			defaultOrder = unicode.BigEndian
-		}
-		decoder := unicode.UTF16(defaultOrder, unicode.UseBOM).NewDecoder()
-		if text, _, err := transform.Bytes(decoder, data); err == nil {
-			return text
-		}
-	case !utf8.Valid(data) && isWindowsText(data):
-		if text, err := charmap.Windows1252.NewDecoder().Bytes(data); err == nil {
-			r.remarkAt(1, 1, "", "minutes/read-as-windows")
-			return text
-		}
-	}
-
-	return data
-}
-
-// isUTF16 reports whether data starts with a UTF-16 byte-order mark, or with an ASCII character in UTF-16 (two bytes of
-// which exactly one is NUL).
-func isUTF16(data []byte) bool {
-	if len(data) < 2 || len(data)%2 != 0 {
-		return false
-	}
-
-	hasByteOrderMark := bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff"))
-	hasOneNUL := (data[0] == 0) != (data[1] == 0)
-	return hasByteOrderMark || hasOneNUL
-}
-
-// isWindowsText reports whether data looks like Italian text in Windows-1252 (the "ANSI" of Notepad and Excel). The
-// caller has already found that data is not valid UTF-8. At least one accented letter, «, » or ’ is required.
-func isWindowsText(data []byte) bool {
-	hasItalianCharacter := false
-	for i, c := range data {
-		switch {
-		case c == 0x92, c == 0xab, c == 0xbb: // ’ « »
-			hasItalianCharacter = true
-		case c < utf8.RuneSelf, isWindowsSymbol(c): // possible, but no evidence of Italian text
-		case c >= 0xc0 && c != 0xc2 && c != 0xc3: // accented letters, except Â and Ã
-			if char, _ := utf8.DecodeRune(data[i:]); char != utf8.RuneError {
-				return false // a valid multi-byte character, so this is damaged UTF-8
-			}
-			hasItalianCharacter = true
-		default:
-			// The byte suggests another encoding. 0xC2 and 0xC3 usually start a UTF-8 sequence. The remaining bytes
-			// below 0xA0 are accented letters in the code pages of DOS and old Macs.
-			return false
-		}
-	}
-
-	return hasItalianCharacter
-}
-
-func isWindowsSymbol(c byte) bool {
-	isTypographic := c >= 0x91 && c <= 0x97              // ‘ ’ “ ” • – —
-	isLatin1Symbol := c >= 0xa0 && c < 0xc0              // for example ° and §
-	isOtherSymbol := c == 0x80 || c == 0x85 || c == 0x99 // € … ™
-	return isTypographic || isLatin1Symbol || isOtherSymbol
 }
 
 // Characters that word processors insert automatically, and that YAML treats as text.
@@ -217,7 +149,3 @@ func findOverindentedKey(lines []string) int {
 
 	return 0
 }
-
-// DecodeText converts the content of a text file to UTF-8, as Parse does. It recognizes a byte-order mark, UTF-16 and
-// Windows-1252. Data in any other encoding is not converted.
-func DecodeText(data []byte) []byte { return (&reader{}).decodeText(data) }

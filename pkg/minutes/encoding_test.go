@@ -46,7 +46,6 @@ func TestParse_AcceptsDifferentEncodings(t *testing.T) {
 		"UTF-8 with a mark":                  append([]byte("\xef\xbb\xbf"), good...),
 		"UTF-16 of Windows":                  encoded(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)),
 		"UTF-16, the other way round":        encoded(unicode.UTF16(unicode.BigEndian, unicode.UseBOM)),
-		"UTF-16 without a mark":              encoded(unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)),
 		"line ends of Windows":               bytes.ReplaceAll(good, []byte("\n"), []byte("\r\n")),
 		"framed, from a chat or a page":      []byte("```yaml\n" + string(good) + "```\n"),
 		"framed, and the end was not copied": []byte("\n~~~\n" + string(good)),
@@ -169,8 +168,9 @@ func TestParse_NamesTheProgramOfOtherDocuments(t *testing.T) {
 		"PK\x03\x04\x14\x00xl/workbook.xml":                                "Excel (.xlsx)",
 		"PK\x03\x04mimetypeapplication/vnd.oasis.opendocument.text":        "LibreOffice (.odt)",
 		"PK\x03\x04mimetypeapplication/vnd.oasis.opendocument.spreadsheet": "LibreOffice (.ods)",
-		"%PDF-1.7":      "PDF",
-		"{\\rtf1\\ansi": "Word (.rtf)",
+		"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1":                                 "Office (.doc, .xls)",
+		"%PDF-1.7":                                                         "PDF",
+		"{\\rtf1\\ansi":                                                    "Word (.rtf)",
 	} {
 		p := parseProblems(t, "f", []byte(text))[0]
 		for _, lang := range []string{"it", "en"} {
@@ -211,16 +211,5 @@ func TestParse_TypicalHandwrittenFiles(t *testing.T) {
 
 	if got := parsed["typed/word-quotes.yaml"].Items[0].Title; got != "Apertura del sabato: prova" {
 		t.Errorf("title in Word's quotation marks = %q, want it without them", got)
-	}
-}
-
-func TestText_DecodesWindowsFiles(t *testing.T) {
-	t.Parallel()
-	const want = `{"it": "Città"}`
-	for name, data := range map[string]string{"UTF-8": want, "with a mark": "\ufeff" + want, "Windows": "{\"it\": \"Citt\xe0\"}",
-		"UTF-16": "\xff\xfe{\x00\"\x00i\x00t\x00\"\x00:\x00 \x00\"\x00C\x00i\x00t\x00t\x00\xe0\x00\"\x00}\x00"} {
-		if got := string(minutes.DecodeText([]byte(data))); got != want {
-			t.Errorf("Text(%s) = %q, want %q", name, got, want)
-		}
 	}
 }

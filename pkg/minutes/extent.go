@@ -38,29 +38,6 @@ func measureJSON(text []byte) (values, depth int) {
 	return values, max(depth, nesting)
 }
 
-func findTooDeepBracket(limit int, text []byte) int {
-	nesting, inString := 0, false
-	for i := 0; i < len(text); i++ {
-		c := text[i]
-		switch {
-		case inString && c == '\\':
-			i++
-		case c == '"':
-			inString = !inString
-		case inString: // brackets in strings do not count
-		case c == '[', c == '{':
-			nesting++
-			if nesting > limit {
-				return i
-			}
-		case c == ']', c == '}':
-			nesting--
-		}
-	}
-
-	return -1
-}
-
 func measureYAML(n *yaml.Node) (values, depth int) {
 	for i, child := range n.Content {
 		if n.Kind == yaml.MappingNode && i%2 == 0 {

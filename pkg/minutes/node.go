@@ -90,6 +90,21 @@ func (n *node) markError() {
 	}
 }
 
+// keySet holds the members of an object by key, to detect duplicates.
+type keySet map[string]*node
+
+// add reports whether the key of the member n is new. For a duplicate, it reports a problem to r and marks n.
+func (k keySet) add(r *reader, n *node) bool {
+	if original := k[n.key]; original != nil {
+		r.report(n, "minutes/duplicate-key", "key", shorten(n.key), "first_line", strconv.Itoa(original.line))
+		n.markError()
+		return false
+	}
+
+	k[n.key] = n
+	return true
+}
+
 // simpleKey matches the keys that can appear in a path without quotes.
 var simpleKey = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_-]{0,39}$`)
 

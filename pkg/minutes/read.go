@@ -13,13 +13,11 @@ import (
 // This file reads bytes into a syntax tree. It rejects data that is not text, not YAML or JSON, or not a minutes file.
 // The object codecs (keys.go) then decode the tree.
 
-var byteOrderMark = []byte("\xef\xbb\xbf")
-
 // Parse reads and validates a minutes file. Data that starts with `{` is read as JSON, and other data as YAML. name is
 // the file name to use in problems. A non-nil error has the type Problems.
 //
-// Parse also accepts UTF-16, Windows-1252, and the quotation marks and spaces of word processors. It rejects files over
-// MaxBytes without reading them.
+// Parse also accepts the encodings of textfile.Decode, and the quotation marks and spaces of word processors. It
+// rejects files over MaxBytes without reading them.
 func Parse(name string, data []byte) (*File, error) {
 	const maxNameLength = 200
 	r := &reader{fileName: shortenTo(name, maxNameLength)}
@@ -28,7 +26,12 @@ func Parse(name string, data []byte) (*File, error) {
 		return nil, r.err()
 	}
 
-	data = withoutJSONHeader(r.decodeText(data))
+	data, isWindows := DecodeText(data)
+	if isWindows {
+		r.remarkAt(1, 1, "", "minutes/read-as-windows")
+	}
+
+	data = withoutJSONHeader(data)
 	minutesFile, wasRecognized := r.parse(data)
 	if minutesFile != nil || isJSON(data) {
 		return minutesFile, r.err()
@@ -128,7 +131,7 @@ var officeFiles = []struct{ prefix, content, program string }{
 	{"PK\x03\x04", "opendocument.spreadsheet", "LibreOffice (.ods)"},
 	{"PK\x03\x04", "", ""}, // any other ZIP archive
 	{"%PDF", "", "Acrobat (PDF)"},
-	{"\xd0\xcf\x11\xe0", "", "Office (.doc, .xls)"},
+	{"ÐÏ\x11à", "", "Office (.doc, .xls)"}, // D0 CF 11 E0, decoded as Windows-1252
 	{`{\rtf`, "", "Word (.rtf)"},
 }
 

@@ -180,7 +180,8 @@ func readPartitions(files []string) (territory.Partitions, error) {
 			return nil, err
 		}
 
-		partition, err := territory.Parse(minutes.DecodeText(data))
+		text, _ := minutes.DecodeText(data)
+		partition, err := territory.Parse(text)
 		var refusal *decider.Refusal
 		if errors.As(err, &refusal) {
 			return nil, terminal.Refusal(path + ": " + terminal.Explain(refusal))
