@@ -44,8 +44,14 @@ const (
 	ResidentsMissing ListFault = "no-residents"
 	// NameHasAddress is the error for a spreadsheet row whose name cell contains an e-mail address.
 	NameHasAddress ListFault = "name-address"
-	// UnknownCell is the error for a spreadsheet cell whose meaning cannot be guessed. It occurs only without headings.
+	// UnknownCell is the error for a spreadsheet cell whose meaning cannot be guessed, and is not given by a heading.
 	UnknownCell ListFault = "unknown"
+	// OnlyName means that a row has nothing but a name, unlike the rest of the list. It may be a title or a note.
+	OnlyName ListFault = "only-name"
+	// NameColumnMissing means that no heading is a known one for the organisation's name.
+	NameColumnMissing ListFault = "no-name-column"
+	// HeadingTwice means that two headings fit the same kind of column equally well. Name and Found are these headings.
+	HeadingTwice ListFault = "heading-twice"
 )
 
 // ListProblem describes an invalid row in an uploaded list of organisations.
@@ -72,30 +78,26 @@ const (
 	servesAreaColumn
 )
 
-// headingPrefixes lists the prefixes that identify the heading of each kind of column, in lower case and with letters
-// only. Each list starts with the best prefix, so that "email" beats "address" in a table that has both headings.
-var headingPrefixes = []struct {
-	kind     columnKind
-	prefixes []string
+// knownHeadings has the patterns of headings, in lower case and with letters only. If two headings give the same kind of
+// column, the earlier pattern wins, so that "E-mail" beats "Indirizzo".
+var knownHeadings = []struct {
+	kind    columnKind
+	pattern *regexp.Regexp
 }{
-	{servesAreaColumn, []string{"territor", "haunterritorio", "serveunterritorio", "servesaterritory", "servesterritory"}},
-	{addressColumn, []string{
-		"email", "mail", "indirizzoemail", "indirizzomail", "indirizzodiposta", "posta", "pec", "indirizzo", "address",
-	}},
-	{regionColumn, []string{"region"}}, // also matches the Italian "regione"
-	{residentsColumn, []string{"resident", "abitanti", "popolazione", "population", "inhabitants"}},
-	{nameColumn, []string{
-		"nomed", "nameof", "dipartimento", "department", "organi", "denominazione", "nome", "name", "ente", "azienda",
-	}},
+	{addressColumn, regexp.MustCompile(`email|^mail|^indirizzo(mail|diposta)|^postaelettronica$`)},
+	{addressColumn, regexp.MustCompile(`^(posta|pec|indirizzopec)`)},
+	{addressColumn, regexp.MustCompile(`^(indirizzo|address)`)},
+	{residentsColumn, regexp.MustCompile(`resident[is]|abitanti|popolazione|population|inhabitants`)},
+	{servesAreaColumn, regexp.MustCompile(`^(haun|serveun|servesa?)?territor`)},
+	{regionColumn, regexp.MustCompile(`^region`)},
+	// This matches only a whole heading, because "Nome direttore" is not the organisation's name.
+	{nameColumn, regexp.MustCompile(`^(nome|name|denominazione|ragionesociale)$|^((nome|denominazione)(del|dell|della)?` +
+		`|nameof(the)?)?(dipartiment[oi](disalutementale)?|dsm|organizzazion[ei]|ent[ei]|aziend[ae](sanitari[ae])?` +
+		`|struttur[ae]|associazion[ei]|(department|organi[sz]ation)(s|name)?)$`)},
 }
 
 // parseHeading returns the kind of column that a heading denotes, or otherColumn. A lower rank means a better match.
 func parseHeading(heading string) (kind columnKind, rank int) {
-	// A region or an e-mail address is data, not a heading.
-	if _, isRegion := findRegion(heading); isRegion || strings.Contains(heading, "@") {
-		return otherColumn, 0
-	}
-
 	lowerCaseLetters := strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) {
 			return unicode.ToLower(r)
@@ -103,14 +105,11 @@ func parseHeading(heading string) (kind columnKind, rank int) {
 		return -1
 	}, heading)
 
-	for _, candidate := range headingPrefixes {
-		for i, prefix := range candidate.prefixes {
-			if strings.HasPrefix(lowerCaseLetters, prefix) {
-				return candidate.kind, i
-			}
+	for i, known := range knownHeadings {
+		if known.pattern.MatchString(lowerCaseLetters) {
+			return known.kind, i
 		}
 	}
-
 	return otherColumn, 0
 }
 
@@ -118,10 +117,20 @@ func parseHeading(heading string) (kind columnKind, rank int) {
 // after a title. Without headings, the first cell is the name and the other cells are recognized by their content. If
 // any row is invalid, it returns all problems and no organisations.
 func ReadList(rows [][]string) (organisations []Listed, problems []ListProblem) {
-	firstDataRow, columns := findHeadings(rows)
+	var columns []columnKind
+	headingRow := findHeadingRow(rows)
+	if headingRow >= 0 {
+		var problem *ListProblem
+		if columns, problem = readHeadings(rows[headingRow]); problem != nil {
+			problem.Row = headingRow
+			return nil, []ListProblem{*problem}
+		}
+	}
+
+	hasOnlyNames := !slices.ContainsFunc(rows[headingRow+1:], func(row []string) bool { return countFilled(row) > 1 })
 	seenNames := map[string]bool{}
 	for i, row := range rows {
-		if i < firstDataRow || strings.TrimSpace(strings.Join(row, "")) == "" {
+		if i <= headingRow || countFilled(row) == 0 {
 			continue
 		}
 
@@ -130,6 +139,10 @@ func ReadList(rows [][]string) (organisations []Listed, problems []ListProblem) 
 		isTotalsRow := isTotal(normalizedName) && organisation.Address == "" && organisation.Region == ""
 		if isTotalsRow {
 			continue
+		}
+		kindAsHeading, _ := parseHeading(organisation.Name)
+		if fault == "" && countFilled(row) == 1 && (!hasOnlyNames || kindAsHeading == nameColumn) {
+			fault = OnlyName
 		}
 		if fault == "" && seenNames[normalizedName] {
 			fault = NameTwice
@@ -151,55 +164,76 @@ func ReadList(rows [][]string) (organisations []Listed, problems []ListProblem) 
 }
 
 func isTotal(name string) bool {
-	return slices.Contains([]string{"totale", "totali", "total", "totals"}, strings.TrimRight(name, " :"))
+	firstWord, _, _ := strings.Cut(name, " ")
+	return slices.Contains([]string{"totale", "totali", "total", "totals"}, strings.TrimRight(firstWord, ":"))
 }
 
-// findHeadings looks for the row of headings, which may follow a title and a few notes. It returns the index of the
-// first data row and the kind of each column. If there are no headings, it returns 0 and nil.
-func findHeadings(rows [][]string) (firstDataRow int, columns []columnKind) {
-	const maxIntroRows, maxCellsPerIntroRow = 10, 2 // limits for the title and notes above the headings
+func countFilled(row []string) (count int) {
+	for _, cell := range row {
+		if strings.TrimSpace(cell) != "" {
+			count++
+		}
+	}
+	return count
+}
+
+// findHeadingRow returns the index of the first row with two known headings, or -1. The row may follow a title and a few
+// notes, but no e-mail address.
+func findHeadingRow(rows [][]string) int {
+	const maxIntroRows, maxCellsPerIntroRow = 10, 2
 	for i, row := range rows[:min(len(rows), maxIntroRows+1)] {
-		if columns = readHeadings(row); len(columns) > 0 {
-			return i + 1, columns
+		if strings.Contains(strings.Join(row, ""), "@") {
+			break
 		}
 
-		filledCells := 0
+		knownCells := 0
 		for _, cell := range row {
-			if strings.TrimSpace(cell) != "" {
-				filledCells++
+			_, isRegion := findRegion(cell) // "Regione Umbria" is data
+			if kind, _ := parseHeading(cell); kind != otherColumn && !isRegion {
+				knownCells++
 			}
 		}
 
-		if filledCells > maxCellsPerIntroRow || strings.Contains(strings.Join(row, ""), "@") {
+		if knownCells >= 2 {
+			return i
+		}
+		if countFilled(row) > maxCellsPerIntroRow {
 			break
 		}
 	}
 
-	return 0, nil
+	return -1
 }
 
-func readHeadings(row []string) []columnKind {
-	type match struct{ index, rank int } // if several cells name the same kind of column, the lowest rank wins
-	bestByKind := map[columnKind]match{}
-	for i, cell := range row {
-		kind, rank := parseHeading(cell)
-		if kind == otherColumn {
-			continue
-		}
-		if best, found := bestByKind[kind]; !found || rank < best.rank {
-			bestByKind[kind] = match{index: i, rank: rank}
-		}
+// readHeadings returns the kind of each column, or the problem if the headings leave a doubt.
+func readHeadings(row []string) ([]columnKind, *ListProblem) {
+	isHeading := func(word string) func(string) bool {
+		return func(cell string) bool { return strings.EqualFold(strings.TrimSpace(cell), word) }
 	}
-
-	if _, hasNameColumn := bestByKind[nameColumn]; !hasNameColumn || len(bestByKind) < 2 {
-		return nil
-	}
+	hasSurnames := slices.ContainsFunc(row, isHeading("cognome"))
 
 	columns := make([]columnKind, len(row))
-	for kind, best := range bestByKind {
-		columns[best.index] = kind
+	for rank, known := range knownHeadings {
+		if slices.Contains(columns, known.kind) {
+			continue
+		}
+
+		for i, heading := range row {
+			isFirstName := hasSurnames && isHeading("nome")(heading)
+			if kind, headingRank := parseHeading(heading); kind != known.kind || headingRank != rank || isFirstName {
+				continue
+			}
+			if earlier := slices.Index(columns, known.kind); earlier >= 0 {
+				return nil, &ListProblem{Name: row[earlier], Found: heading, Fault: HeadingTwice}
+			}
+			columns[i] = known.kind
+		}
 	}
-	return columns
+
+	if !slices.Contains(columns, nameColumn) {
+		return nil, &ListProblem{Fault: NameColumnMissing}
+	}
+	return columns, nil
 }
 
 // readRow parses one spreadsheet row into an organisation. columns is empty if the table has no headings. An error in
@@ -207,7 +241,7 @@ func readHeadings(row []string) []columnKind {
 func readRow(row []string, columns []columnKind) (organisation Listed, fault ListFault, badCell string) {
 	var parsed listRow
 	for i, cell := range row {
-		cell = strings.TrimSpace(strings.ReplaceAll(cell, "\u00a0", " ")) // non-breaking spaces
+		cell = strings.Join(strings.Fields(cell), " ") // also replaces line breaks and non-breaking spaces
 		var cellFault ListFault
 		switch {
 		case cell == "":
@@ -215,6 +249,8 @@ func readRow(row []string, columns []columnKind) (organisation Listed, fault Lis
 			cellFault = parsed.set(guessColumn(i, cell), cell)
 		case i < len(columns) && columns[i] != otherColumn:
 			cellFault = parsed.set(columns[i], cell)
+		case isAddress(cell) && !slices.Contains(columns, addressColumn): // no invitation would be sent
+			cellFault = UnknownCell
 		}
 		if fault == "" && cellFault != "" {
 			fault, badCell = cellFault, cell
@@ -302,7 +338,7 @@ func findRegion(cell string) (string, bool) {
 }
 
 func yesOrNo(cell string) string {
-	switch strings.ToLower(cell) {
+	switch strings.ToLower(strings.TrimRight(cell, "'’`.")) { // people who cannot type "SÌ" write "SI'"
 	case "sì", "si", "sí", "yes", "y", "x", "true", "vero":
 		return "yes"
 	case "no", "n", "false", "falso":

@@ -29,7 +29,7 @@ func TestReadList_WithAndWithoutHeadings(t *testing.T) {
 			"Ada|dsm@usl1.example.it|DSM Perugia|234.414|umbria|sì\n\n|| Ospedale San Carlo||LAZIO|no\n" +
 			"|dsm@tn.example.it|DSM Trento|||",
 		"title, notes and total": "Elenco dei dipartimenti\n\nAggiornato|2026\n" +
-			"Nome|Indirizzo|Dipartimento|E-mail|Regione|Abitanti\n" +
+			"Nome direttore|Indirizzo|Dipartimento|E-mail|Regione|Abitanti\n" +
 			"Ada|Via Roma 1|DSM Perugia|Ada <dsm@usl1.example.it>|Umbria|234414\n||Ospedale San Carlo||Lazio\n" +
 			"||DSM Trento|mailto:dsm@tn.example.it\n||Totale:|||234414",
 		"no headings": "DSM Perugia|dsm@usl1.example.it|Umbria|234414\nOspedale San Carlo|Lazio|no\n" +
@@ -80,6 +80,43 @@ F||||sì
 	} {
 		if _, problems := questionnaire.ReadList(splitRows(text)); len(problems) != 1 || problems[0].Fault != fault {
 			t.Errorf("problems of %q = %+v, want %s", text, problems, fault)
+		}
+	}
+}
+
+func TestReadList_TakesOnlyTheOrganisationsName(t *testing.T) {
+	t.Parallel()
+
+	want := []questionnaire.Listed{{Name: "DSM A", Address: "a@example.it", Residents: 9}}
+	for _, text := range []string{
+		"Dipartimento|Nome direttore|E-mail|N. residenti|Territorio\nDSM A|Ada Riva|a@example.it|9|SI'",
+		"Nome|Cognome|Nome dell'ente|PEC|E-mail referente|Abitanti\nAda|Riva|DSM A|p@example.it|a@example.it|9",
+		"Organico|Denominazione|Mail|Popolazione\n40|DSM A|a@example.it|9\n40|Totale complessivo||9",
+	} {
+		if got, problems := questionnaire.ReadList(splitRows(text)); !slices.Equal(got, want) {
+			t.Errorf("ReadList(%q) = %+v, %+v; want %+v", text, got, problems, want)
+		}
+	}
+}
+
+func TestReadList_RefusesDoubtfulHeadingsAndNotes(t *testing.T) {
+	t.Parallel()
+
+	for text, want := range map[string]questionnaire.ListProblem{
+		"Elenco\nNome direttore|E-mail|Regione\nAda Riva||Umbria": {Row: 1, Fault: questionnaire.NameColumnMissing},
+		"Nome|Dipartimento\nAda Riva|DSM A":                       {Name: "Nome", Found: "Dipartimento", Fault: questionnaire.HeadingTwice},
+		"Ente|Residenti 2024|Residenti 2025\nDSM A|8|9": {
+			Name: "Residenti 2024", Found: "Residenti 2025", Fault: questionnaire.HeadingTwice,
+		},
+		"Ente|Regione|Contatto\nDSM A|Umbria|a@example.it": {
+			Row: 1, Name: "DSM A", Found: "a@example.it", Fault: questionnaire.UnknownCell,
+		},
+		"Ente|Regione\nDSM A|Umbria\nFonte: ISTAT": {Row: 2, Name: "Fonte: ISTAT", Fault: questionnaire.OnlyName},
+		"Elenco 2026\nDSM A|Umbria":                {Name: "Elenco 2026", Fault: questionnaire.OnlyName},
+		"Nome\nDSM A\nDSM B":                       {Name: "Nome", Fault: questionnaire.OnlyName},
+	} {
+		if got, problems := questionnaire.ReadList(splitRows(text)); len(problems) != 1 || problems[0] != want {
+			t.Errorf("ReadList(%q) = %+v, %+v; want only the problem %+v", text, got, problems, want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -23,6 +24,9 @@ func parseOrganisationsForm(
 		text, err := r.Uploads.List(r.Context(), file)
 		if exceedsReader(err) {
 			return nil, []string{r.Say("page/list-file-large")}
+		}
+		if decider.CodeOf(err) == "draft/hidden-rows" {
+			return nil, []string{r.Say("page/list-file-hidden")}
 		}
 		if err != nil {
 			return nil, []string{r.Say("page/list-file")}

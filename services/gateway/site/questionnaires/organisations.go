@@ -2,12 +2,14 @@ package questionnaires
 
 import (
 	"cmp"
-	"encoding/csv"
 	"maps"
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"tavolo/pkg/domain/questionnaire"
+	"tavolo/pkg/textfile"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -23,18 +25,20 @@ var listErrorKeys = map[questionnaire.ListFault]string{
 	questionnaire.WrongAddress: "page/list-address", questionnaire.WrongRegion: "page/list-region",
 	questionnaire.WrongResidents: "page/list-residents", questionnaire.WrongTerritory: "page/list-territory",
 	questionnaire.ResidentsMissing: "page/list-no-residents", questionnaire.UnknownCell: "page/list-unknown",
-	questionnaire.NameHasAddress: "page/list-name-address",
+	questionnaire.NameHasAddress: "page/list-name-address", questionnaire.OnlyName: "page/list-only-name",
+	questionnaire.NameColumnMissing: "page/list-no-name-column", questionnaire.HeadingTwice: "page/list-heading-twice",
 }
 
 // maxListLines is the length, with empty lines, above which a list is refused without reading it.
 const maxListLines = 20 * questionnaire.MostRecipients
 
 func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed, messages []string) {
-	if lines := strings.Count(text, "\n"); lines > maxListLines {
+	if lines := max(strings.Count(text, "\n"), strings.Count(text, "\r")); lines > maxListLines {
 		return nil, []string{loc.Say("page/list-long", "n", lines, "most", questionnaire.MostRecipients)}
 	}
 
-	list, problems := questionnaire.ReadList(splitList(text))
+	text = norm.NFC.String(text) // Macs store a letter and its accent separately
+	list, problems := questionnaire.ReadList(slices.Collect(textfile.Rows(text)))
 	for _, problem := range problems[:min(len(problems), maxProblems)] {
 		message := loc.Say(listErrorKeys[problem.Fault], "row", problem.Row+1, "name", problem.Name, "found", problem.Found)
 		messages = append(messages, message)
@@ -42,6 +46,9 @@ func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed
 
 	if hiddenCount := len(problems) - maxProblems; hiddenCount > 0 {
 		messages = append(messages, loc.Say("page/list-more", "n", hiddenCount))
+	}
+	if slices.ContainsFunc(problems, concernsHeadings) {
+		messages = append(messages, loc.Say("page/list-headings"))
 	}
 	if len(list) > questionnaire.MostRecipients {
 		messages = append(messages, loc.Say("page/list-long", "n", len(list), "most", questionnaire.MostRecipients))
@@ -51,6 +58,12 @@ func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed
 	}
 
 	return list, nil
+}
+
+func concernsHeadings(problem questionnaire.ListProblem) bool {
+	return slices.Contains([]questionnaire.ListFault{
+		questionnaire.UnknownCell, questionnaire.NameColumnMissing, questionnaire.HeadingTwice,
+	}, problem.Fault)
 }
 
 // sharedAddressWarnings returns a warning for each email address that several organisations share. Sharing is allowed,
@@ -69,27 +82,6 @@ func sharedAddressWarnings(loc doc.Locale, list []questionnaire.Listed) (warning
 	}
 
 	return warnings
-}
-
-// splitList splits pasted lines into cells. The separator is a tab if the text has one, and otherwise a semicolon.
-// Names can contain commas, so a comma separates only in a text that has an email address but no tab or semicolon.
-func splitList(text string) (rows [][]string) {
-	separator := ';'
-	if strings.Contains(text, "\t") {
-		separator = '\t'
-	} else if !strings.Contains(text, ";") && strings.Contains(text, "@") {
-		separator = ','
-	}
-
-	for line := range strings.Lines(text) {
-		reader := csv.NewReader(strings.NewReader(strings.TrimRight(line, "\r\n")))
-		reader.Comma, reader.LazyQuotes = separator, true
-		reader.FieldsPerRecord = -1
-		cells, _ := reader.Read()
-		rows = append(rows, cells)
-	}
-
-	return rows
 }
 
 func sameName(a, b string) bool {

@@ -266,7 +266,10 @@ func TestOrganisations_FromPastedLines(t *testing.T) {
 	}
 
 	_, problems := readOrganisations("it", "DSM A; Umbria\n\nDSM B; Ombria; b.it")
-	want := []string{"Riga 3, DSM B: non si capisce che cos'è «Ombria». Metti i titoli sopra le colonne."}
+	want := []string{
+		"Riga 3, DSM B: non si capisce che cos'è «Ombria». Metti i titoli sopra le colonne.",
+		doc.Locale("it").Say("page/list-headings"),
+	}
 	doctest.Want(t, "problems", problems, want)
 
 	_, problems = readOrganisations("it", strings.Repeat("x;1,5\n", 30))

@@ -1,6 +1,7 @@
 package questionnaires
 
 import (
+	"encoding/csv"
 	"slices"
 	"strings"
 
@@ -28,8 +29,17 @@ func ReadList(file []byte) (string, error) {
 	}
 
 	var list strings.Builder
+	writer := csv.NewWriter(&list)
+	writer.Comma = '\t'
 	for _, row := range rows {
-		list.WriteString(strings.TrimRight(strings.Join(row, "\t"), "\t") + "\n")
+		// Every line keeps a tab, so that no comma or semicolon in a cell is taken for the separator.
+		row = append(row, "", "")
+		for len(row) > 2 && row[len(row)-1] == "" {
+			row = row[:len(row)-1]
+		}
+
+		_ = writer.Write(row) // a strings.Builder does not fail
+		writer.Flush()
 		if list.Len() > maxListBytes {
 			return "", draft.TooLarge(list.Len(), maxListBytes)
 		}

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"mime/multipart"
 	"net/http"
@@ -86,7 +87,7 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 	}
 
 	upload(server, "new", "lista.xlsx", file.String(), "do", "read").WantOK().WantBody(
-		"DSM Bari\tbari@example.it\tPuglia\t1,200,000\tsì", "Ospedale, sede 2\tbari@example.it\tLazio\t\tno",
+		"DSM Bari\tbari@example.it\tPuglia\t1200000\tsì", "Ospedale, sede 2\tbari@example.it\tLazio\t\tno",
 	)
 
 	command := uuid.Must(uuid.NewV7()).String()
@@ -280,4 +281,27 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 	upload(server, "import", "survey.lss", without, "do", "files").For("no answers").WantStatus(
 		http.StatusUnprocessableEntity,
 	)
+}
+
+func TestListOfOrganisations_RefusalsSayWhatToDo(t *testing.T) {
+	t.Parallel()
+
+	book := excelize.NewFile()
+	var withHiddenRow bytes.Buffer
+	err := errors.Join(
+		book.SetCellStr("Sheet1", "A1", "DSM A"), book.SetRowVisible("Sheet1", 1, false), book.Write(&withHiddenRow),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	server := Start(t)
+	for file, want := range map[string][]string{
+		"Nome direttore;E-mail;Regione\nAda Riva;;Umbria": {"Dalle il titolo «Organizzazione»", "Tavolo conosce questi titoli"},
+		"Nome;Dipartimento\nAda Riva;DSM A":               {"«Nome» o «Dipartimento»", "Tavolo conosce questi titoli"},
+		"DSM A;Umbria\nFonte: ISTAT":                      {"«Fonte: ISTAT». Se è un titolo o una nota"},
+		withHiddenRow.String():                            {"righe nascoste"},
+	} {
+		upload(server, "new?lang=it", "lista", file, "do", "read").WantStatus(http.StatusUnprocessableEntity).WantBody(want...)
+	}
 }
