@@ -28,21 +28,74 @@ func openExcel(archive *zip.Reader, data []byte, wanted string) (*document, erro
 	}
 	defer func() { _ = book.Close() }()
 	dropFarEmptyCells(book)
+	useNeutralFormats(book)
 
 	var sheets []sheet
 	for _, name := range book.GetSheetList() {
-		rows, err := excelRows(book, name)
+		if isVisible, err := book.GetSheetVisible(name); err == nil && !isVisible {
+			continue
+		}
+
+		visible, err := readExcelSheet(book, name)
 		if err != nil {
 			return nil, errBroken
 		}
-		sheets = append(sheets, sheet{name, rows})
+		sheets = append(sheets, visible)
+	}
+	return selectSheet(sheets, wanted)
+}
+
+// The ids of Excel's built-in number formats in which cells are read.
+const (
+	formatGeneral    = 0
+	formatDay        = 14 // ShortDatePattern
+	formatMonth      = 17 // Mar-26
+	formatHour       = 20 // 16:30
+	formatDayAndHour = 22
+)
+
+// useNeutralFormats replaces the number formats of a workbook, so that cells are read as values: 2026-03-04 and 123456
+// instead of 3/4/2026 and 123,456.00. Raw values would not do, because only its format tells a date from a number.
+func useNeutralFormats(book *excelize.File) {
+	if book.Styles == nil || book.Styles.CellXfs == nil {
+		return
 	}
 
-	doc := selectSheet(sheets, wanted)
-	if len(doc.rows) == 0 {
-		return nil, errNoText
+	neutralByID := map[int]int{
+		14: formatDay, 15: formatDay, 16: formatDay, 17: formatMonth,
+		18: formatHour, 19: formatHour, 20: formatHour, 21: formatHour, 46: formatHour, 22: formatDayAndHour,
 	}
-	return doc, nil
+	if custom := book.Styles.NumFmts; custom != nil {
+		for _, format := range custom.NumFmt {
+			neutralByID[format.NumFmtID] = neutralFormat(format.FormatCode)
+		}
+		book.Styles.NumFmts = nil
+	}
+
+	for _, style := range book.Styles.CellXfs.Xf {
+		if style.NumFmtID != nil {
+			*style.NumFmtID = neutralByID[*style.NumFmtID]
+		}
+	}
+}
+
+// formatLiteralPattern matches the texts, colours and currencies of a number format, whose letters are no placeholders.
+var formatLiteralPattern = lazy(`"[^"]*"|[\\_*].|\[[^\]]{3,}\]`)
+
+func neutralFormat(code string) int {
+	placeholders := strings.ToLower(formatLiteralPattern().ReplaceAllString(code, ""))
+	hasDay, hasHour := strings.Contains(placeholders, "d"), strings.Contains(placeholders, "h")
+	switch {
+	case hasDay && hasHour:
+		return formatDayAndHour
+	case hasDay:
+		return formatDay
+	case hasHour:
+		return formatHour
+	case strings.ContainsAny(placeholders, "my"): // Excel stores a month as its first day, which was not entered
+		return formatMonth
+	}
+	return formatGeneral
 }
 
 // checkWorkbookSize can trust the declared sizes, because archive/zip reads no more than that.
@@ -77,36 +130,37 @@ func dropFarEmptyCells(book *excelize.File) {
 	})
 }
 
-// excelRows stops just beyond maxRows and maxColumns.
-func excelRows(book *excelize.File, sheetName string) ([][]string, error) {
+// readExcelSheet stops just beyond maxRows and maxColumns.
+func readExcelSheet(book *excelize.File, sheetName string) (sheet, error) {
 	iterator, err := book.Rows(sheetName)
 	if err != nil {
-		return nil, err
+		return sheet{}, err
 	}
 	defer func() { _ = iterator.Close() }()
 
 	var rows [][]string
-	filledRows := 0
+	filledRows, hasHiddenRows := 0, false
 	for iterator.Next() && filledRows <= maxRows {
 		row, err := iterator.Columns()
 		if err != nil {
-			return nil, err
+			return sheet{}, err
 		}
 		if row = cleanRow(row); !isEmptyRow(row) {
 			filledRows++
+			hasHiddenRows = hasHiddenRows || iterator.GetRowOpts().Hidden
 		}
 		rows = append(rows, row)
 		if len(row) > maxColumns {
-			return slices.DeleteFunc(rows, isEmptyRow), nil
+			return sheet{name: sheetName, rows: slices.DeleteFunc(rows, isEmptyRow)}, nil
 		}
 	}
 	if filledRows == 0 {
-		return nil, nil
+		return sheet{}, nil
 	}
 
 	merged, err := book.GetMergeCells(sheetName)
 	if err != nil {
-		return nil, err
+		return sheet{}, err
 	}
 	repeatMergedText(rows, merged)
 
@@ -118,7 +172,7 @@ func excelRows(book *excelize.File, sheetName string) ([][]string, error) {
 			}
 		}
 	}
-	return slices.DeleteFunc(rows, isEmptyRow), nil
+	return sheet{name: sheetName, rows: slices.DeleteFunc(rows, isEmptyRow), hasHiddenRows: hasHiddenRows}, nil
 }
 
 func isEmptyRow(row []string) bool { return countFilled(row) == 0 }

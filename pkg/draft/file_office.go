@@ -206,27 +206,34 @@ func attribute(e xml.StartElement, name string) string {
 
 // sheet is one sheet of a workbook.
 type sheet struct {
-	name string
-	rows [][]string
+	name          string
+	rows          [][]string
+	isHidden      bool
+	hasHiddenRows bool // empty rows do not count
 }
 
-// selectSheet returns a document with the rows of the wanted sheet, or else of the first non-empty sheet. If several
-// sheets have content, the document also lists their names.
-func selectSheet(sheets []sheet, wanted string) *document {
-	sheets = slices.DeleteFunc(sheets, func(s sheet) bool { return len(s.rows) == 0 })
+// selectSheet returns a document with the rows of the wanted sheet, or else of the first one. It ignores empty and hidden
+// sheets, and lists the names of the others if there are several.
+//
+// It refuses a sheet with hidden rows. They may be obsolete, or only out of view because of a filter, so both reading
+// and skipping them can give a wrong list.
+func selectSheet(sheets []sheet, wanted string) (*document, error) {
+	sheets = slices.DeleteFunc(sheets, func(s sheet) bool { return s.isHidden || len(s.rows) == 0 })
 	if len(sheets) == 0 {
-		return &document{rows: [][]string{}}
+		return nil, errNoText
 	}
 
-	doc := &document{rows: sheets[0].rows, sheet: sheets[0].name}
-	for _, s := range sheets {
-		doc.sheets = append(doc.sheets, s.name)
-		if s.name == wanted {
-			doc.rows, doc.sheet = s.rows, s.name
+	selected := sheets[max(0, slices.IndexFunc(sheets, func(s sheet) bool { return s.name == wanted }))]
+	if selected.hasHiddenRows {
+		return nil, errHiddenRows
+	}
+
+	doc := &document{rows: selected.rows}
+	if len(sheets) > 1 {
+		doc.sheet = selected.name
+		for _, s := range sheets {
+			doc.sheets = append(doc.sheets, s.name)
 		}
 	}
-	if len(sheets) == 1 {
-		doc.sheets, doc.sheet = nil, ""
-	}
-	return doc
+	return doc, nil
 }

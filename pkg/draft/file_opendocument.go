@@ -2,7 +2,9 @@ package draft
 
 import (
 	"archive/zip"
+	"cmp"
 	"encoding/xml"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +15,11 @@ type openDocumentReader struct {
 	textWriter
 	isSheet bool
 	sheets  []sheet
+	// hiddenStyles has the names of the styles that hide a sheet.
+	hiddenStyles map[string]bool
+	isHiddenRow  bool
+	// cell is the opening tag of the current cell, which has its value.
+	cell xml.StartElement
 	// row has the finished cells of the current table row.
 	row []string
 	// mergedCells has the cells that continue in the rows below, by column.
@@ -34,12 +41,15 @@ type mergedCell struct {
 }
 
 func readOpenDocument(f *zip.File, wanted string) (*document, error) {
-	o := &openDocumentReader{fonts: map[string]string{}, checkboxes: map[string]bool{}, mergedCells: map[int]mergedCell{}}
+	o := &openDocumentReader{
+		fonts: map[string]string{}, checkboxes: map[string]bool{}, mergedCells: map[int]mergedCell{},
+		hiddenStyles: map[string]bool{},
+	}
 	err := walkXML(f, &o.textWriter, o.start, o.end, func(within []string) bool {
 		return slices.Contains(within, "p") || slices.Contains(within, "h")
 	})
-	if o.isSheet {
-		return selectSheet(o.sheets, wanted), err
+	if err == nil && o.isSheet {
+		return selectSheet(o.sheets, wanted)
 	}
 	return &document{lines: o.lines}, err
 }
@@ -63,6 +73,8 @@ func (o *openDocumentReader) start(element xml.StartElement) {
 				o.fonts[o.style] = name
 			}
 		}
+	case "table-properties":
+		o.hiddenStyles[o.style] = attribute(element, "display") == "false"
 	case "checkbox":
 		o.checkboxes[attribute(element, "id")] = attribute(element, "current-state") == "checked"
 	case "control":
@@ -91,13 +103,15 @@ func (o *openDocumentReader) start(element xml.StartElement) {
 	case "table":
 		o.mergedCells = map[int]mergedCell{}
 		if o.isSheet {
-			o.sheets = append(o.sheets, sheet{name: attribute(element, "name")})
+			isHidden := o.hiddenStyles[attribute(element, "style-name")]
+			o.sheets = append(o.sheets, sheet{name: attribute(element, "name"), isHidden: isHidden})
 		}
 	case "table-row":
 		o.tableDepth++
-		o.row = nil
+		visibility := attribute(element, "visibility")
+		o.row, o.isHiddenRow = nil, visibility == "collapse" || visibility == "filter"
 	case "table-cell", "covered-table-cell":
-		o.cellRepeats, o.cellRowSpan = 1, 1
+		o.cell, o.cellRepeats, o.cellRowSpan = element, 1, 1
 		if n, err := strconv.Atoi(attribute(element, "number-columns-repeated")); err == nil {
 			o.cellRepeats = min(max(n, 1), maxColumns)
 		}
@@ -129,6 +143,7 @@ func (o *openDocumentReader) end(name string) {
 			o.lines = append(o.lines, strings.Join(row, "\t"))
 		} else if !isEmpty && last >= 0 && len(o.sheets[last].rows) <= maxRows {
 			o.sheets[last].rows = append(o.sheets[last].rows, row)
+			o.sheets[last].hasHiddenRows = o.sheets[last].hasHiddenRows || o.isHiddenRow
 		}
 	}
 }
@@ -138,6 +153,10 @@ func (o *openDocumentReader) end(name string) {
 func (o *openDocumentReader) endCell() {
 	content := joinParagraphs(o.line.String())
 	o.line.Reset()
+	if o.isSheet {
+		content = cellValue(o.cell, content)
+	}
+
 	for range o.cellRepeats {
 		column := len(o.row)
 		if column >= maxColumns {
@@ -158,4 +177,30 @@ func (o *openDocumentReader) endCell() {
 		}
 		o.row = append(o.row, text)
 	}
+}
+
+var (
+	// durationPattern matches an hour as OpenDocument stores it, such as "PT16H30M00S".
+	durationPattern = lazy(`^PT(\d+)H(\d+)M`)
+	// firstDayPattern matches the number of a month's first day in a displayed date.
+	firstDayPattern = lazy(`\b0?1(?:\D|$)`)
+)
+
+// cellValue returns the number, day or hour of a cell in the form of useNeutralFormats, or else the displayed text.
+func cellValue(cell xml.StartElement, displayed string) string {
+	switch attribute(cell, "value-type") {
+	case "float", "currency", "percentage":
+		return cmp.Or(attribute(cell, "value"), displayed)
+	case "date":
+		day, hour, _ := strings.Cut(attribute(cell, "date-value"), "T")
+		isOnlyMonth := strings.HasSuffix(day, "-01") && !firstDayPattern().MatchString(displayed) // "mar 26"
+		if day != "" && !isOnlyMonth {
+			return strings.TrimSpace(day + " " + hour[:min(len(hour), len("hh:mm"))])
+		}
+	case "time":
+		if match := durationPattern().FindStringSubmatch(attribute(cell, "time-value")); match != nil {
+			return fmt.Sprintf("%02s:%02s", match[1], match[2])
+		}
+	}
+	return displayed
 }

@@ -1,13 +1,14 @@
 package draft
 
 import (
-	"encoding/csv"
 	"slices"
 	"strings"
+
+	"tavolo/pkg/textfile"
 )
 
-// Rows returns the rows of a CSV file in any common encoding, or of a workbook (.xlsx, .ods). In a workbook it reads
-// the first sheet that has several columns, because a sheet with notes often comes first.
+// Rows returns the rows of a CSV file or of a workbook (.xlsx, .ods). In a workbook it reads the first visible sheet
+// that has several columns, because a sheet with notes often comes first.
 func Rows(data []byte) ([][]string, error) {
 	const name = "table.csv"
 
@@ -26,7 +27,11 @@ func Rows(data []byte) ([][]string, error) {
 
 	hasSeveralCells := func(row []string) bool { return countFilled(row) > 1 }
 	for _, sheet := range doc.sheets {
-		if other, err := openFile(name, data, sheet); err == nil && slices.ContainsFunc(other.rows, hasSeveralCells) {
+		other, err := openFile(name, data, sheet)
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(other.rows, hasSeveralCells) {
 			doc = other
 			break
 		}
@@ -38,35 +43,17 @@ func Rows(data []byte) ([][]string, error) {
 	return doc.rows, nil
 }
 
-// separatorLinePattern matches the line in which Excel declares the separator of a CSV file, such as "sep=;".
-var separatorLinePattern = lazy(`^"?sep=([,;\t])"?$`)
-
-// parseCSV returns the rows of a CSV text. The separator is the comma, semicolon or tab, whichever is most frequent in
-// the first lines, unless the file declares one. Italian spreadsheets use semicolons.
-func parseCSV(text string, lines []string) [][]string {
-	firstLines, separator := strings.Join(lines[:min(len(lines), 20)], "\n"), ','
-	for _, candidate := range ";\t" {
-		if strings.Count(firstLines, string(candidate)) > strings.Count(firstLines, string(separator)) {
-			separator = candidate
-		}
-	}
-	if declared := separatorLinePattern().FindStringSubmatch(lines[0]); declared != nil {
-		text, separator = text[len(lines[0]):], rune(declared[1][0])
-	}
-
-	reader := csv.NewReader(strings.NewReader(text))
-	reader.Comma, reader.LazyQuotes = separator, true
-	reader.FieldsPerRecord = -1 // rows may differ in length
-
+// parseCSV stops just beyond maxRows.
+func parseCSV(text string) [][]string {
 	rows := [][]string{}
-	for len(rows) <= maxRows {
-		row, err := reader.Read()
-		if err != nil { // with these options, the only error is the end of the text
+	for row := range textfile.Rows(text) {
+		if len(row) > 0 {
+			rows = append(rows, cleanRow(row))
+		}
+		if len(rows) > maxRows {
 			break
 		}
-		rows = append(rows, cleanRow(row))
 	}
-
 	return rows
 }
 

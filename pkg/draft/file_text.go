@@ -19,7 +19,7 @@ func openText(name string, data []byte, text string) (*document, error) {
 	extension := strings.ToLower(filepath.Ext(name))
 	isLoomioExport := strings.HasPrefix(text, "poll\n")
 	if extension == ".csv" || extension == ".tsv" || isLoomioExport {
-		return &document{rows: parseCSV(text, lines)}, nil
+		return &document{rows: parseCSV(text)}, nil
 	}
 	if rows := parsePastedTable(lines); rows != nil {
 		return &document{rows: rows}, nil

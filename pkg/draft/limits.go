@@ -25,6 +25,7 @@ var (
 	errNoText    = decider.Refuse("draft/no-text")
 	errFileType  = decider.Refuse("draft/kind")
 
+	errHiddenRows    = decider.Refuse("draft/hidden-rows")
 	errOnlySignature = decider.Refuse("draft/only-signature")
 )
 
