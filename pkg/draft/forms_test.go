@@ -304,8 +304,7 @@ place: the library
 			[]byte("Nome;Quota pagata\nAda Riva;sì\nBruno Sasso;no\nCarlo Neri;sì\n"), "",
 		},
 
-		{"a damaged byte", "d.csv", []byte("\ufeffNome;Aprire?\nAda Riva;sì\nBruno Sasso;sì\nCarlo \xe9;no\n"),
-			"- Ada Riva\n- Bruno Sasso\n"},
+		{"a damaged byte", "d.csv", []byte("\ufeffNome;Aprire?\nAda Riva;sì\nBruno Sasso;sì\nCarlo \xe9;no\n"), ""},
 
 		// Merged cells.
 		{
@@ -485,8 +484,7 @@ func TestUnusedTextIsListed(t *testing.T) {
 		"Riunione del 12 marzo 2025\nPresenti: Ada Riva, Bruno Sasso\n\nEntra la dottoressa Elsa Manni.\nSi parla del tempo.\nHanno mandato le scuse 16 persone.": {
 			"Entra la dottoressa Elsa Manni.", "Hanno mandato le scuse 16 persone.",
 		},
-		"Nome;Presente;Quota\nAda Riva;sì;20 euro\nBruno Sasso;sì;\nTotale;2;20":  {"Quota: 20 euro", "Totale 2 20"},
-		"Nome;Presente\nAda Riva;sì\nBruno Sasso;dalle 17 alle 18\nCarlo Neri;no": {"Bruno Sasso, dalle 17 alle 18"},
+		"Nome;Presente;Quota\nAda Riva;sì;20 euro\nBruno Sasso;sì;\nTotale;2;20": {"Quota: 20 euro", "Totale 2 20"},
 	} {
 		d, err := draft.Text(strings.ReplaceAll(text, ";", "\t"))
 		if err != nil {
@@ -505,5 +503,22 @@ func TestUnusedTextIsListed(t *testing.T) {
 		if strings.Join(got, "|") != strings.Join(want, "|") {
 			t.Errorf("%q leaves %q, not %q", text, got, want)
 		}
+	}
+}
+
+// A PDF has no empty cells: a cross that follows one may stand under another heading.
+func TestRowsOfAPDFWithAnEmptyCellAreListed(t *testing.T) {
+	t.Parallel()
+	page := "BT /F1 11 Tf "
+	for row, cells := range [][]string{{"Nome", "Presente", "Assente"}, {"Ada Riva", "X", ""}, {"Bruno Sasso", "", "X"}} {
+		for column, text := range cells {
+			if text != "" {
+				page += fmt.Sprintf("1 0 0 1 %d %d Tm (%s) Tj ", 72+150*column, 700-16*row, text)
+			}
+		}
+	}
+	d, err := draft.Read("x.pdf", pageOf(page+"ET"))
+	if err != nil || len(d.People) != 0 || len(d.Unused) != 2 || d.Unused[1].Words != "Bruno Sasso, X" {
+		t.Errorf("%v, %v", d, err)
 	}
 }

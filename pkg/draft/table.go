@@ -24,12 +24,13 @@ type tableReader struct {
 	rows       []block
 	headingRow int
 	columns    []*column
+	votes      []*column // one for each question, with the columns for, against and abstain merged
 
 	statedPresence    presence // the presence that a label above the table states for its people
 	day               string   // the day to read from a register of several meetings; "" lets chooseDay pick one
 	hasAttendance     bool
 	hasAttendanceWord bool // the headings or the text above the table have a word for attendance
-	suggestedRows     []int
+	hasClearNames     bool
 }
 
 // readSheet builds the draft of a spreadsheet, or of another document that is only a table. Rows above the table can
@@ -156,7 +157,9 @@ func (b *draftBuilder) readDetailRow(row block) {
 	// A date in a cell labelled "date" wins over a date found earlier, for instance in the title.
 	date, ok := findDate(value)
 	isLabelled := label == "giorno" || label == "data" || label == "day" || label == "date"
-	if ok && (b.draft.Day == nil || isLabelled) && !datesSomethingElse(value[:date.start], label != "") {
+	if date.mayBeMonthFirst && label == "date" { // 3/4/2026 may be American; "Day" is the label of Tavolo's template
+		b.suggest(rowSentence)
+	} else if ok && (b.draft.Day == nil || isLabelled) && !datesSomethingElse(value[:date.start], label != "") {
 		b.draft.Day = newGuess(date.day, rowSentence)
 	} else if !ok && isLabelled {
 		b.suggest(rowSentence)
@@ -184,6 +187,7 @@ func (b *draftBuilder) readTable(part *section, day string) []*apiv1.GuessedItem
 
 	t.classify()
 	t.chooseDay()
+	t.votes = t.voteColumns()
 	people := t.readPeople()
 	t.suggestUnusedColumns()
 	return t.readVotes(people)

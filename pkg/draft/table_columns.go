@@ -68,6 +68,10 @@ type column struct {
 	cells        []string
 	marks        []cellMark
 
+	// usesVoteInitials is set if the column has an Italian "f" (for) or "c" (against). Without them, "a" may mean absent
+	// and not abstained.
+	usesVoteInitials bool
+
 	hasTicks   bool
 	isOtherDay bool // the column belongs to another meeting of an attendance register
 }
@@ -96,6 +100,9 @@ func (t *tableReader) classify() {
 		}
 		c.marks = parseMarks(c.cells)
 		c.hasTicks = slices.Contains(c.marks, markYes)
+		c.usesVoteInitials = slices.ContainsFunc(c.cells, func(cell string) bool {
+			return strings.EqualFold(cell, "f") || strings.EqualFold(cell, "c")
+		})
 		c.kind, c.choice = c.classify()
 		headingSaysPresent := presentWordPattern().MatchString(c.heading) &&
 			!strings.Contains(foldedKey(c.heading), "non ") // "non presente" means absent
@@ -105,10 +112,7 @@ func (t *tableReader) classify() {
 		t.columns = append(t.columns, c)
 	}
 
-	// Without a heading for names, the first column holds the names.
-	if !slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == columnName }) && width > 0 {
-		t.columns[0].kind = columnName
-	}
+	t.hasClearNames = t.findNames()
 
 	choiceColumns := 0
 	for _, c := range t.columns {
@@ -121,6 +125,25 @@ func (t *tableReader) classify() {
 			c.kind = columnOther
 		}
 	}
+}
+
+// namePartHeadingPattern matches the heading of a column that can hold only a part of each name, such as "Surname".
+var namePartHeadingPattern = lazy(`(?i)^\W*(?:nome|cognome|(?:sur|first |last )?name)\W*$`)
+
+// findNames takes the first column for the names if no heading names one. It returns false if another column may hold
+// the people, as in "Dipartimento | Nome direttore".
+func (t *tableReader) findNames() (isClear bool) {
+	named := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.kind != columnName })
+	if len(named) > 0 || len(t.columns) == 0 {
+		hasWholeNames := func(c *column) bool { return !namePartHeadingPattern().MatchString(c.heading) }
+		return len(named) == 1 || !slices.ContainsFunc(named, hasWholeNames)
+	}
+
+	t.columns[0].kind = columnName
+	return !slices.ContainsFunc(t.columns, func(c *column) bool {
+		isUnknown := c.kind == columnOther && !ignoredHeadingPattern().MatchString(c.heading)
+		return isUnknown && slices.ContainsFunc(c.cells, hasName)
+	})
 }
 
 func (c *column) classify() (columnKind, eventv1.Choice) {
@@ -153,7 +176,7 @@ func (c *column) classifyByCells() (columnKind, eventv1.Choice) {
 	var voteWordCells, yesNoCells, attendanceCells, otherCells int
 	seenAnswers := map[string]bool{}
 	for i, cell := range c.cells {
-		word := strings.ToLower(strings.Trim(cell, " .!"))
+		word := cellWord(cell)
 		_, isVoteWord := unambiguousVotes[word]
 		_, isAmbiguous := ambiguousVotes[word]
 		switch {
@@ -214,7 +237,7 @@ func (c *column) namesConstituencies() bool {
 }
 
 // suggestUnusedColumns shows the user the heading and up to three values of each column that the draft ignores. It
-// skips columns with numbers or names, because setAttendance has already shown those cells.
+// skips columns with numbers or names, because readPeople has already shown those cells.
 func (t *tableReader) suggestUnusedColumns() {
 	for _, c := range t.columns {
 		if c.kind != columnOther || c.heading == "" || ignoredHeadingPattern().MatchString(c.heading) {

@@ -7,7 +7,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// The checks in this file apply to every kind of table. A row that fails a check is only suggested.
+// The checks in this file apply to every kind of table. If one row fails a check, all rows are only suggested.
 
 // representsHeadingPattern matches an Italian column heading that asks whom each person represents at the meeting, such
 // as "Per chi siede". Such a column implies attendance.
@@ -41,7 +41,8 @@ var contactHeadingPattern = lazy(`(?i)^\W*(?:e-?mail|tel|telefono|cell|phone)\W*
 // hasHintOfAbsence reports whether a row has a cell that is not understood and could mean that the person was absent.
 // If the row has a tick, a signature or a vote, only an unclear attendance cell or a word of absence counts.
 func (t *tableReader) hasHintOfAbsence(person *apiv1.GuessedPerson, row int) bool {
-	hasTickOrVote, hasUnknownCell := false, false
+	hasTickOrVote := t.hasVoted(row)
+	hasUnknownCell := slices.ContainsFunc(t.votes, func(c *column) bool { return c.isUnclearVote(row) })
 
 	for _, c := range t.columns {
 		cell, mark := c.cells[row], c.marks[row]
@@ -51,10 +52,6 @@ func (t *tableReader) hasHintOfAbsence(person *apiv1.GuessedPerson, row int) boo
 				return true
 			}
 			hasTickOrVote = hasTickOrVote || mark == markYes || mark == markUnclear // unclear text is a signature here
-		case columnVote, columnChoice:
-			_, isVote := parseVote(cell)
-			hasTickOrVote = hasTickOrVote || isVote
-			hasUnknownCell = hasUnknownCell || (mark == markUnclear && !isVote)
 		case columnName, columnConstituency, columnOffice:
 			hasUnknownCell = hasUnknownCell || presenceRemarkPattern().MatchString(cell) || absenceNotePattern().MatchString(cell)
 		case columnOther:
@@ -78,11 +75,10 @@ func (c *column) isSignedBy(person *apiv1.GuessedPerson, row int) bool {
 		newWordSet(foldedKey(person.Name)).anyIn(foldedWords(c.cells[row]))
 }
 
-// lacksVoter reports whether a column has a vote in a row whose person was not added to the draft. The remaining
-// ballots would then give wrong totals.
-func (t *tableReader) lacksVoter(c *column) bool {
-	return slices.ContainsFunc(t.suggestedRows, func(row int) bool {
-		_, isVote := parseVote(c.cells[row])
-		return isVote
+// hasEntry reports whether a row says something about a person. The row number and the unticked boxes of a blank form
+// do not.
+func (t *tableReader) hasEntry(row int) bool {
+	return slices.ContainsFunc(t.columns, func(c *column) bool {
+		return c.kind != columnOther && c.marks[row] != markNone && c.marks[row] != markNo
 	})
 }

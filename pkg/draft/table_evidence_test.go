@@ -12,19 +12,19 @@ func TestTable_FillsInOnlyCertainPeople(t *testing.T) {
 
 	const ann, tomAway = "- Ann Reed\n", "- Tom Hale, away\n"
 	for _, c := range []struct{ name, text, want string }{
-		{"no name", "Name\tPresent\nAnn Reed\tx\n4.\tx\nBring more chairs\tx", ann},
+		{"no name", "Name\tPresent\nAnn Reed\tx\n4.\tx\nBring more chairs\tx", ""},
 		{"no capitals", "Name\tPresent\nann reed\tx\ntom hale\tno", "- ann reed\n- tom hale, away\n"},
 		{"no attendance heading", "Name\tRole\nAnn Reed\tChair\nTom Hale\tSecretary", ""},
 		{"no headings", "Spring Fair\tMay\nSummer Camp\tJuly\nHarvest Supper\tOctober", ""},
 		{
 			"letters under any heading",
-			"Name\tMorning\nAnn Reed\tP\nTom Hale\tA\nEve Lund\ttravelling\nIan Moss\tP\nJoy Ford\tP",
+			"Name\tMorning\nAnn Reed\tP\nTom Hale\tA\nIan Moss\tP\nJoy Ford\tP",
 			ann + tomAway + "- Ian Moss\n- Joy Ford\n",
 		},
 		{"unknown marks", "Partecipante\tMorning\nAnn Reed\tx\nTom Hale\t\nEve Lund\tq\nIan Moss\tx\nJoy Ford\tx", ""},
-		{"a note", "Partecipante\tNotes\nAnn Reed\t\nTom Hale\tabroad\nEve Lund\tin hospital\nIan Moss\tat sea", ann},
-		{"a remark for a signature", "Name\tSignature\nAnn Reed\tA. Reed\nTom Hale\tabroad", ann},
-		{"a vote of a suggested row", "Name\tBuy a tent?\nAnn Reed\tfor\nthe two others\tagainst", ann},
+		{"a note", "Partecipante\tNotes\nAnn Reed\t\nTom Hale\tabroad\nEve Lund\tin hospital\nIan Moss\tat sea", ""},
+		{"a remark for a signature", "Name\tSignature\nAnn Reed\tA. Reed\nTom Hale\tabroad", ""},
+		{"a vote of a suggested row", "Name\tBuy a tent?\nAnn Reed\tfor\nthe two others\tagainst", ""},
 	} {
 		parsed := readText(t, c.text)
 		if got := formatDraft(parsed); got != c.want {

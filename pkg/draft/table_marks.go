@@ -31,7 +31,7 @@ var markWords = map[string]cellMark{}
 
 func init() {
 	for m, words := range map[cellMark]string{
-		markYes: "sì si s yes y true vero 1 p pr pres presente presenti present ok firmato signed",
+		markYes: "si s yes y true vero 1 p pr pres presente presenti present ok firmato signed",
 		markNo: "no n false falso 0 a ag ng g ass assente assenti giust giustificato giustificata ingiustificato " +
 			"ingiustificata absent excused apologies",
 		markProxy: "d delega proxy",
@@ -42,13 +42,19 @@ func init() {
 	}
 }
 
+// cellWord returns a cell in the form of markWords and the words of votes. People who cannot type "SÌ" write "SI'".
+func cellWord(cell string) string {
+	return wordSpellings.Replace(strings.ToLower(strings.Trim(cell, " .!()[]'`")))
+}
+
+var wordSpellings = strings.NewReplacer(".", "", "ì", "i", "í", "i")
+
 // parseMarks returns the meaning of each cell of a column. A cross means yes, unless the column also has ticks.
 func parseMarks(cells []string) []cellMark {
 	marks, hasTicks := make([]cellMark, len(cells)), strings.ContainsAny(strings.Join(cells, ""), ticks)
 	for i, cell := range cells {
 		cell = strings.ToLower(strings.TrimSpace(cell))
-		withoutPunctuation := strings.ReplaceAll(strings.Trim(cell, " ()[]"), ".", "")
-		switch meaning, isKnown := markWords[withoutPunctuation]; {
+		switch meaning, isKnown := markWords[cellWord(cell)]; {
 		case strings.Trim(cell, " ()[]"+emptyBoxes+dashes) == "":
 		case strings.Trim(cell, " ()[]"+ticks) == "":
 			marks[i] = markYes

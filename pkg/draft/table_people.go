@@ -12,28 +12,21 @@ import (
 var totalRowPattern = lazy(`(?i)^\W*(?:totale|totali|total|somma)\b`)
 
 // readPeople adds the person of each body row to the draft. It returns, for each row, the person's index in the draft,
-// or -1. Doubtful rows are not added, but shown to the user to confirm. If the table is part of a text, one doubtful
-// row has this effect on all rows, because the table may be about something else.
+// or -1. If one row is doubtful, it adds no one and suggests every row, because a partial list looks like a whole one.
 func (t *tableReader) readPeople() []int {
-	people, doubtfulRows := t.parseRows()
-	isDoubtfulTable := t.isRunningText && len(doubtfulRows) > 0
+	people, isUnderstood := t.parseRows()
 
 	personByRow, listStart := slices.Repeat([]int{-1}, len(people)), len(t.draft.People)
 	for row, person := range people {
-		bodyRow := t.bodyRow(row)
-
 		switch {
 		case person == nil:
-		case isDoubtfulTable, doubtfulRows[row]:
-			t.suggestPeopleIn(bodyRow.asSentence())
-			t.suggestedRows = append(t.suggestedRows, row)
-		case row > 0 && personByRow[row-1] >= 0 && t.draft.People[personByRow[row-1]].Name == person.Name:
-			personByRow[row] = personByRow[row-1] // one cell that is merged over several rows
-			t.suggestInRow(row, bodyRow.text)
+		case !isUnderstood:
+			t.suggestPeopleIn(t.asOffer(person, row))
 		default:
 			personByRow[row] = t.roster.add(person, listStart)
+			t.suggestNotes(row)
 			if t.draft.People[personByRow[row]].Absent != person.Absent { // an earlier list says the opposite
-				t.suggestInRow(row, bodyRow.text)
+				t.suggestInRow(row, t.bodyRow(row).text)
 			}
 		}
 	}
@@ -41,10 +34,10 @@ func (t *tableReader) readPeople() []int {
 	return personByRow
 }
 
-// parseRows returns the person of each body row, or nil for a row without a person. doubtfulRows has the rows whose
-// name or presence may be misread.
-func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int]bool) {
-	people, doubtfulRows = make([]*apiv1.GuessedPerson, len(t.rows)-t.headingRow-1), map[int]bool{}
+// parseRows returns the person of each body row, or nil for a row without a person. isUnderstood is false if a name or
+// a presence may be misread.
+func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, isUnderstood bool) {
+	people, isUnderstood = make([]*apiv1.GuessedPerson, len(t.rows)-t.headingRow-1), t.hasClearNames
 	t.hasAttendance = t.checkPresenceColumns()
 	statedPresence, recordsAttendance := t.statedPresence, t.recordsAttendance()
 
@@ -59,7 +52,8 @@ func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows m
 		}
 
 		person := t.readPerson(row)
-		if person.Name == "" || totalRowPattern().MatchString(person.Name) {
+		isTotal := totalRowPattern().MatchString(cmp.Or(person.Name, bodyRow.text))
+		if isTotal || (person.Name == "" && !t.hasEntry(row)) {
 			if hasInformation(bodyRow.text) {
 				t.suggestInRow(row, bodyRow.text)
 			}
@@ -68,20 +62,59 @@ func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows m
 
 		isAttendanceClear := t.setAttendance(person, row)
 		person.ByProxy = person.ByProxy || statedPresence == byProxy
-		person.Absent = person.Absent || statedPresence.isAway()
+		person.Absent = person.Absent || statedPresence.isAway() || t.missedVotes(row)
 		person.Excused = person.Excused || statedPresence == excused || t.hasApology(row)
 		people[row] = person
 
 		isListedPerson := (recordsAttendance || statedPresence != presenceUnstated) && t.isName(person.Name)
-		mayBeMisread := t.isPDF && (!isAttendanceClear || !hasOnlyFullName(person))
+		repeatsName := row > 0 && people[row-1].GetName() == person.Name // as a cell does that is merged over rows
+		mayBeMisread := !isAttendanceClear || (t.isPDF && !hasOnlyFullName(person))
 		mayBeAbsent := !person.Absent && t.hasHintOfAbsence(person, row)
-		isContradicted := t.attendance.contradicts(person.Name, person.Absent)
-		if !isListedPerson || mayBeMisread || mayBeAbsent || isContradicted {
-			doubtfulRows[row] = true
+		votedWhileAbsent := person.Absent && !person.ByProxy && t.hasVoted(row)
+		isContradicted := votedWhileAbsent || t.attendance.contradicts(person.Name, person.Absent)
+		if !isListedPerson || repeatsName || mayBeMisread || mayBeAbsent || isContradicted {
+			isUnderstood = false
 		}
 	}
 
-	return people, doubtfulRows
+	return people, isUnderstood
+}
+
+// asOffer words a row of a sheet as an entry of an attendance list: "Carla Neri (Familiare, no, assente)". An accepted
+// offer is read without the headings, so a "no" or an empty cell alone would record the person as present.
+func (t *tableReader) asOffer(person *apiv1.GuessedPerson, row int) sentence {
+	offer := t.bodyRow(row).asSentence()
+	if t.isRunningText || !t.hasClearNames || person.Name == "" {
+		return offer
+	}
+
+	var names, details []string
+	for _, c := range t.columns {
+		if c.kind == columnName {
+			names = append(names, c.cells[row])
+		} else if !c.isOtherDay && !rowNumberHeadingPattern().MatchString(c.heading) {
+			details = append(details, c.cells[row])
+		}
+	}
+	if person.Absent && !slices.ContainsFunc(details, absentWordPattern().MatchString) {
+		details = append(details, "assente")
+	}
+
+	offer.text = joinFilled(names, " ")
+	if countFilled(details) > 0 {
+		offer.text += " (" + joinFilled(details, ", ") + ")"
+	}
+	return offer
+}
+
+// suggestNotes shows the user the cells of a row that the draft has no place for.
+func (t *tableReader) suggestNotes(row int) {
+	for _, c := range t.columns {
+		isUnread := c.kind == columnOther && c.heading != "" && !rowNumberHeadingPattern().MatchString(c.heading)
+		if isUnread && hasInformation(c.cells[row]) {
+			t.suggestInRow(row, c.heading+": "+c.cells[row])
+		}
+	}
 }
 
 func (t *tableReader) readPerson(row int) *apiv1.GuessedPerson {
@@ -105,8 +138,6 @@ func (t *tableReader) readPerson(row int) *apiv1.GuessedPerson {
 
 	if name := strings.Join(names, " "); len(name) <= maxNameBytes {
 		person.Name = name
-	} else {
-		t.suggestInRow(row, t.bodyRow(row).text)
 	}
 	return person
 }
@@ -141,10 +172,10 @@ func (t *tableReader) checkPresenceColumns() (filled bool) {
 	return filled
 }
 
-// setAttendance sets a person's absence and proxy from all attendance columns of a row. If the columns contradict each
-// other, it asks the user to check the row. isClear is false if the result rests on an empty cell or unknown words.
+// setAttendance sets a person's absence and proxy from all attendance columns of a row. isClear is false if the columns
+// contradict each other, if a cell under "Absent" is not understood, or if a note mentions a proxy.
 func (t *tableReader) setAttendance(person *apiv1.GuessedPerson, row int) (isClear bool) {
-	isPresent, isAbsent, isGuessed := false, false, false
+	isPresent, isAbsent, hasDoubt := false, false, false
 
 	for _, c := range t.columns {
 		mark, cell := c.marks[row], c.cells[row]
@@ -158,11 +189,11 @@ func (t *tableReader) setAttendance(person *apiv1.GuessedPerson, row int) (isCle
 				isAbsent = true
 			case markProxy:
 				isAbsent, person.ByProxy = true, true
-			case markUnclear: // any text counts as a signature; in another column, the presence is only a guess
+			case markUnclear: // a signature, or else hasHintOfAbsence rejects the row
 				isPresent = true
-				isGuessed = isGuessed || !signatureHeadingPattern().MatchString(c.heading)
 			}
 		case columnAbsent:
+			hasDoubt = hasDoubt || (mark == markUnclear && !statesApology(cell))
 			if mark == markYes || mark == markUnclear || absentWordPattern().MatchString(cell) {
 				isAbsent = true
 			} else if mark == markProxy {
@@ -173,25 +204,19 @@ func (t *tableReader) setAttendance(person *apiv1.GuessedPerson, row int) (isCle
 				isAbsent, person.ByProxy = true, true
 			}
 		case columnOther:
-			isNote := c.heading != "" && !rowNumberHeadingPattern().MatchString(c.heading) && hasInformation(cell)
-			mentionsProxy := mark == markUnclear && votesByProxyPattern().MatchString(cell)
-			if isNote || mentionsProxy {
-				t.suggestInRow(row, strings.Trim(c.heading+": "+cell, ": "))
-			}
+			hasDoubt = hasDoubt || (!c.isOtherDay && votesByProxyPattern().MatchString(cell))
 		}
-	}
-
-	bodyRow := t.bodyRow(row)
-	mayBeInWrongColumns := t.isPDF && countFilled(bodyRow.cells) < countFilled(t.rows[t.headingRow].cells)
-	if mayBeInWrongColumns || (isPresent && isAbsent) {
-		t.suggestInRow(row, bodyRow.text)
 	}
 
 	person.Absent = !isPresent && (isAbsent || t.hasAttendance || person.Absent)
 	person.ByProxy = person.ByProxy && person.Absent
-	hasOneStatus := isPresent != isAbsent
-	lacksAttendanceColumn := !isPresent && !t.hasAttendance
-	return !isGuessed && (hasOneStatus || lacksAttendanceColumn)
+
+	// A PDF has no empty cells, so a mark that follows one may stand in the wrong column, or may have been lost.
+	lacksCell := countFilled(t.bodyRow(row).cells) < countFilled(t.rows[t.headingRow].cells)
+	lacksMark := t.hasAttendance && !isPresent && !isAbsent
+	mayBeMisplaced := t.isPDF && (lacksCell || lacksMark)
+	isBoth := isPresent && isAbsent
+	return !isBoth && !hasDoubt && !mayBeMisplaced
 }
 
 // chooseDay selects the column to read from an attendance register that has one column per meeting. It prefers the

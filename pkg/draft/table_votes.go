@@ -23,13 +23,13 @@ func init() {
 		"contrario contraria contrari against disagree disaccordo block objection obiezione blocco")
 	add(unambiguousVotes, eventv1.Choice_CHOICE_ABSTAIN,
 		"astenuto astenuta astenuti astensione abstain abstained abstention")
-	add(ambiguousVotes, eventv1.Choice_CHOICE_FOR, "f sì si s yes y ok true vero")
+	add(ambiguousVotes, eventv1.Choice_CHOICE_FOR, "f si s yes y ok true vero")
 	add(ambiguousVotes, eventv1.Choice_CHOICE_AGAINST, "c no n false falso")
 	add(ambiguousVotes, eventv1.Choice_CHOICE_ABSTAIN, "a")
 }
 
 func parseBallot(cell string) (eventv1.Choice, bool) {
-	cell = strings.ToLower(strings.Trim(cell, " .!"))
+	cell = cellWord(cell)
 	if c, ok := unambiguousVotes[cell]; ok {
 		return c, true
 	}
@@ -49,78 +49,81 @@ func parseVote(cell string) (eventv1.Choice, bool) {
 // absentCellPattern matches a cell that only says that a person was absent, such as "ass." or "absent".
 var absentCellPattern = lazy(`(?i)^\W*(?:assente|assenti|a\.?g\.?|ass\.?|absent|no|giustificat[oa]|0)\W*$`)
 
-// readVotes returns an agenda item with a decision for each column of votes. personByRow has each row's index in
-// draft.People, or -1. A person who voted is marked as present, unless the vote was by proxy.
-func (t *tableReader) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
-	voted, markedAbsent := map[int]bool{}, map[int]bool{}
+// vote returns the vote in a row of a column of votes, if any.
+func (c *column) vote(row int) (eventv1.Choice, bool) {
+	if cellWord(c.cells[row]) == "a" && !c.usesVoteInitials {
+		return 0, false
+	}
+	return parseVote(c.cells[row])
+}
 
+func (c *column) saysAbsent(row int) bool {
+	_, isVote := c.vote(row)
+	return !isVote && (absentCellPattern().MatchString(c.cells[row]) || absentWordPattern().MatchString(c.cells[row]))
+}
+
+func (c *column) isUnclearVote(row int) bool {
+	_, isVote := c.vote(row)
+	return !isVote && !c.saysAbsent(row) && strings.Trim(c.cells[row], dashes+emptyBoxes+" ") != ""
+}
+
+func (t *tableReader) hasVoted(row int) bool {
+	return slices.ContainsFunc(t.votes, func(c *column) bool {
+		_, isVote := c.vote(row)
+		return isVote
+	})
+}
+
+// missedVotes reports whether a column of votes says that a person was absent, and no other has her vote.
+func (t *tableReader) missedVotes(row int) bool {
+	return !t.hasVoted(row) && slices.ContainsFunc(t.votes, func(c *column) bool { return c.saysAbsent(row) })
+}
+
+func (t *tableReader) voteColumns() (votes []*column) {
 	for i, c := range t.columns {
 		isAlreadyMerged := i > 0 && t.columns[i-1].kind == columnChoice && t.columns[i-1].upperHeading == c.upperHeading
 		if c.kind == columnChoice && !isAlreadyMerged {
 			c = t.mergeChoices(i)
 		}
-		if c.kind != columnVote {
-			continue
+		if c.kind == columnVote {
+			votes = append(votes, c)
 		}
+	}
+	return votes
+}
 
-		decision := t.readBallots(c, personByRow, markedAbsent)
-		for _, ballot := range decision.Ballots {
-			voted[int(ballot.Person)] = true
-		}
-		if t.lacksVoter(c) {
+// readVotes returns an agenda item with a decision for each column of votes. personByRow has each row's index in
+// draft.People, or -1.
+func (t *tableReader) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
+	for _, c := range t.votes {
+		ballots, isComplete := c.ballots(personByRow)
+		if !isComplete {
 			t.suggestDecision(sentence{t.headingLine(), c.heading})
-		} else if len(decision.Ballots) > 0 { // a column without any vote has other content
+		} else if len(ballots) > 0 { // a column without any vote has other content
+			decision := &apiv1.GuessedDecision{
+				Words: c.heading, Line: uint32(t.headingLine()), How: apiv1.HowDecided_HOW_DECIDED_NAMED, Ballots: ballots,
+			}
 			items = append(items, &apiv1.GuessedItem{
 				Title: strings.TrimRight(c.heading, "?"), Line: decision.Line, Decisions: []*apiv1.GuessedDecision{decision},
 			})
 		}
 	}
 
-	for _, index := range personByRow {
-		if index < 0 {
-			continue
-		}
-
-		person := t.draft.People[index]
-		if voted[index] && person.Absent && !person.ByProxy {
-			t.suggest(sentence{int(person.Line), person.Name}) // marked absent but voted, so the user must check
-		}
-		isShownAbsent := person.Absent || markedAbsent[index]
-		person.Absent = person.ByProxy || (isShownAbsent && !voted[index]) // a vote in person proves presence
-	}
-
 	return items
 }
 
-// readBallots converts one column of votes into a decision with ballots. personByRow has each row's index in
-// draft.People, or -1. The people whose cell says "absent" are added to markedAbsent.
-func (t *tableReader) readBallots(c *column, personByRow []int, markedAbsent map[int]bool) *apiv1.GuessedDecision {
-	decision := &apiv1.GuessedDecision{
-		Words: c.heading, Line: uint32(t.headingLine()), How: apiv1.HowDecided_HOW_DECIDED_NAMED,
-	}
-
-	// In Italian, "f" is for and "c" is against. Without them in the column, "a" may mean absent and not abstained.
-	usesVoteInitials := slices.ContainsFunc(c.cells, func(cell string) bool {
-		return strings.EqualFold(cell, "f") || strings.EqualFold(cell, "c")
-	})
-
+// ballots returns the ballots of a column of votes. isComplete is false if a vote is unclear or its voter is not in the
+// draft, because the remaining ballots would give wrong totals.
+func (c *column) ballots(personByRow []int) (ballots []*apiv1.GuessedBallot, isComplete bool) {
 	for row, person := range personByRow {
-		cell := c.cells[row]
-		choice, isVote := parseVote(cell)
-		mayMeanAbsent := !usesVoteInitials && strings.EqualFold(strings.Trim(cell, " ."), "a")
-
-		switch {
-		case person < 0:
-		case isVote && !mayMeanAbsent:
-			decision.Ballots = append(decision.Ballots, &apiv1.GuessedBallot{Person: uint32(person), Choice: choice})
-		case absentCellPattern().MatchString(cell) || absentWordPattern().MatchString(cell):
-			markedAbsent[person] = true
-		case strings.Trim(cell, dashes+emptyBoxes+" ") != "":
-			t.suggestInRow(row, t.draft.People[person].Name+": "+cell)
+		switch choice, isVote := c.vote(row); {
+		case isVote && person >= 0:
+			ballots = append(ballots, &apiv1.GuessedBallot{Person: uint32(person), Choice: choice})
+		case isVote, person >= 0 && c.isUnclearVote(row):
+			return nil, false
 		}
 	}
-
-	return decision
+	return ballots, true
 }
 
 // mergeChoices merges the adjacent columns for, against and abstain, from the index first on, into one vote column.
@@ -137,9 +140,9 @@ func (t *tableReader) mergeChoices(first int) *column {
 		headings = append(headings, choiceColumn.heading)
 		for row, m := range choiceColumn.marks {
 			switch {
-			case m != markYes:
-			case merged.cells[row] != "": // two ticks in one row make the cell invalid as a vote
-				merged.cells[row] += " + " + choiceColumn.heading
+			case m == markNone, m == markNo:
+			case m != markYes, merged.cells[row] != "": // other text, or a second tick, makes the vote unclear
+				merged.cells[row] += "?"
 			default:
 				merged.cells[row] = choiceNames[choiceColumn.choice]
 			}
