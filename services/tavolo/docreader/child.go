@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	readTimeout       = 20 * time.Second // the longest PDF takes about ten seconds of one processor
+	readTimeout       = 45 * time.Second // a long PDF takes ten seconds of a processor; proxies mostly wait for sixty
 	maxChildMemory    = 1 << 30          // in bytes
 	maxChildProcesses = 1                // two could fill the 2 GB of a department's machine
 )

@@ -383,7 +383,7 @@ const forAnyone = /\/(GetMe|SwitchPerson|LookAtInvitation)$/;
 async function post(method: string, request: object, headers: Record<string, string>, signal?: AbortSignal, person = here()): Promise<unknown> {
   const stop = new AbortController(), end = () => stop.abort();
   signal?.addEventListener("abort", end);
-  const form = request instanceof FormData, limit = setTimeout(end, form ? patience * 6 : patience), asked = Date.now();
+  const form = request instanceof FormData, limit = setTimeout(end, form || "file" in request ? patience * 6 : patience), asked = Date.now();
   let response: Response, body: ErrorBody, old = false;
   try {
     response = await fetch(form ? method : pathOf(method), {
