@@ -95,67 +95,58 @@ func countVoters(draft *apiv1.ReadDocumentResponse) uint64 {
 	return max(listedVoters, uint64(draft.Present))
 }
 
-// readList only suggests the lines of a list if any part of it may be misread. It also only suggests the doubtful
-// names of an otherwise reliable list.
+// readList adds the people of a list if every line of it is understood, and otherwise suggests its lines.
 func (b *draftBuilder) readList(list *section) {
 	style := newListStyle(list)
-	canTrustList := b.isMarkedByUser || b.isReliableList(list, style)
-	firstPersonIndex, hasPeople := len(b.draft.People), false
-
-	for i, entry := range list.sentences {
-		text := entry.text
-		if b.isMarkedByUser {
-			text = finalTickPattern().ReplaceAllString(text, "")
+	switch {
+	case style.people == 0 && b.namesNoOne(list):
+	case b.isReliableList(list, style):
+		listStart := len(b.draft.People)
+		for _, entry := range list.sentences {
+			people := parseEntries(entry.text)
+			b.addPeople(list, entry.line, people, takeProxyHolders(people), listStart)
 		}
-		parsed := parseLine(text)
-		people := parsed.people
-		holders := takeProxyHolders(people)
-		hasPeople = hasPeople || len(people) > 0
-
-		switch {
-		case b.isMarkedByUser: // the user says that these are people, so no checks are needed
-			named, jobs := withoutJobs(people)
-			people = append(named, parsed.inProse...)
-			b.suggestParts(entry, append(parsed.unread, jobs...))
-		case len(people) == 0:
-			if len(parsed.inProse) > 0 {
-				b.suggestPeopleIn(entry)
-			}
-		case !canTrustList, b.mayBeHeading(list, i):
-			b.suggestPeopleIn(entry)
-			continue
-		default:
-			parsedCount := len(people)
-			doubtfulNames := b.findDoubtfulNames(entry.text, people, style)
-			people = slices.DeleteFunc(people, func(p *apiv1.GuessedPerson) bool {
-				return doubtfulNames[p.Name] || mayIncludeAffiliation(p.Name) || sharesSurname(p.Name, entry.text)
-			})
-			if len(people) < parsedCount {
-				b.suggestPeopleIn(entry)
-			} else {
-				b.suggestParts(entry, slices.Concat(parsed.proseEntries, slices.DeleteFunc(parsed.unread, isAffiliation)))
-			}
-		}
-
-		for _, person := range people {
-			person.Line = uint32(entry.line)
-			person.ByProxy = person.ByProxy || list.presence == byProxy
-			person.Absent = list.isAbsent(person)
-			person.Excused = person.Excused || list.presence == excused
-			person.WithoutSay = !person.Absent && (person.WithoutSay || list.hasOnlyGuests())
-
-			index := b.roster.add(person, firstPersonIndex)
-			if listed := b.draft.People[index]; listed.Absent { // an earlier list may have recorded only the absence
-				listed.ByProxy, listed.Excused = listed.ByProxy || person.ByProxy, listed.Excused || person.Excused
-			}
-			if holder, ok := b.roster.byName[holders[person]]; ok && b.draft.People[index].ByProxy {
-				b.draft.People[index].ProxyHolder = new(uint32(holder))
-			}
-		}
+		b.filledEntries = append(b.filledEntries, list.offers()...)
+		b.hasUnreadPeople = b.hasUnreadPeople || b.hasUnreadName(list)
+	default:
+		b.draft.Unused = append(b.draft.Unused, list.offers()...)
 	}
 
-	if _, ok := b.firstItemByPresence[list.presence]; !ok && hasPeople {
+	if _, ok := b.firstItemByPresence[list.presence]; !ok && style.people > 0 {
 		b.firstItemByPresence[list.presence] = list.item // lists under later agenda items will not be trusted
+	}
+}
+
+// nobodyPattern matches an entry that says that a list is empty.
+var nobodyPattern = lazy(`(?i)^\W*(?:nessun[oa]|none|nil|nobody|0)?\W*$`)
+
+// namesNoOne reports whether a list says "none", or gives only the number of people.
+func (b *draftBuilder) namesNoOne(list *section) bool {
+	hasText := func(entry sentence) bool { return !nobodyPattern().MatchString(entry.text) }
+	isHeadCount := b.draft.Present > 0 && headCountPattern().MatchString(list.label.text) && !namesSomeone(list.label.text)
+	return isHeadCount || !slices.ContainsFunc(list.sentences, hasText)
+}
+
+// addPeople adds the people of one line of a list. listStart is the index of the list's first person.
+func (b *draftBuilder) addPeople(
+	list *section, line int, people []*apiv1.GuessedPerson, holders map[*apiv1.GuessedPerson]string, listStart int,
+) {
+	for _, person := range people {
+		person.Line = uint32(line)
+		person.ByProxy = person.ByProxy || list.presence == byProxy
+		person.Absent = list.isAbsent(person)
+		person.Excused = person.Excused || list.presence == excused
+		person.WithoutSay = !person.Absent && (person.WithoutSay || list.hasOnlyGuests())
+
+		index := b.roster.add(person, listStart)
+		listed := b.draft.People[index]
+		if listed.Absent { // an earlier list may have recorded only the absence
+			listed.ByProxy = listed.ByProxy || person.ByProxy
+			listed.Excused = listed.Excused || person.Excused
+		}
+		if holder, ok := b.roster.byName[holders[person]]; ok && listed.ByProxy {
+			listed.ProxyHolder = new(uint32(holder))
+		}
 	}
 }
 
@@ -178,15 +169,6 @@ func (s *section) hasOnlyGuests() bool {
 
 func (s *section) isAbsent(person *apiv1.GuessedPerson) bool {
 	return person.Absent || person.ByProxy || s.presence.isAway()
-}
-
-func (b *draftBuilder) suggestPeopleIn(line sentence) {
-	b.suggestAs(peopleSuggestion, line)
-}
-
-// suggestParts suggests only some parts of a line, because its other people are read.
-func (b *draftBuilder) suggestParts(line sentence, parts []string) {
-	b.suggestPeopleIn(sentence{line.line, strings.Join(parts, ", ")})
 }
 
 // isAffiliation reports whether an entry describes the person before it, as "Comune di Lodi" does.
@@ -222,12 +204,14 @@ func isCheckedList(text string) bool {
 	return options != nil && !slices.ContainsFunc(options, lacksName)
 }
 
-// officeStatements match sentences that give a person a role in this meeting (chair, secretary, …), such as "Chaired by
-// Ada Riva". A mere title, as in "ha scritto il presidente Valli" (President Valli wrote), does not match.
-var officeStatements = []struct {
+type officeStatement struct {
 	words  pattern
 	office eventv1.Office
-}{
+}
+
+// officeStatements match sentences that give a person a role in this meeting (chair, secretary, …), such as "Chaired by
+// Ada Riva". A mere title, as in "ha scritto il presidente Valli" (President Valli wrote), does not match.
+var officeStatements = []officeStatement{
 	{
 		lazy(`(?i)(?:\bpresiede(?:va)?(?: l'assemblea| la (?:seduta|riunione))?|\bassume la presidenza|\bchaired by` +
 			`|^(?:presidente|chair\pL*)\s*:)\s*(.+)|^(?:il|la) presidente,? (.+?),? (?:dichiara aperta|apre)`),
@@ -259,13 +243,7 @@ func (b *draftBuilder) readOffices(opening []sentence) {
 		}
 
 		for _, statement := range officeStatements {
-			match := statement.words().FindStringSubmatch(s.text)
-			if match == nil {
-				continue
-			}
-
-			holderName := leadingName(strings.Join(match[1:], "")) // only one of the groups has matched
-			index, ok := b.roster.find(holderName)
+			index, ok := b.findHolder(statement, s.text)
 			if !ok {
 				continue
 			}
@@ -274,6 +252,22 @@ func (b *draftBuilder) readOffices(opening []sentence) {
 			}
 		}
 	}
+}
+
+// statesKnownOffice reports whether a sentence gives an office to a person who is in the draft.
+func (b *draftBuilder) statesKnownOffice(text string) bool {
+	return slices.ContainsFunc(officeStatements, func(statement officeStatement) bool {
+		_, ok := b.findHolder(statement, text)
+		return ok
+	})
+}
+
+func (b *draftBuilder) findHolder(statement officeStatement, text string) (index int, ok bool) {
+	match := statement.words().FindStringSubmatch(text)
+	if match == nil {
+		return 0, false
+	}
+	return b.roster.find(leadingName(strings.Join(match[1:], ""))) // only one of the groups has matched
 }
 
 // dropDoubtfulOffices removes the offices of absent people, and each office that several people hold. Such a title

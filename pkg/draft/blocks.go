@@ -161,7 +161,15 @@ func (b block) asSentence() sentence {
 	return sentence{b.line, b.text}
 }
 
+// sentences never joins the texts of two cells, except for a label and its value.
 func (b block) sentences() (sentences []sentence) {
+	if b.kind == blockRow {
+		for _, text := range cellTexts(b.cells) {
+			sentences = append(sentences, block{line: b.line, text: text}.sentences()...)
+		}
+		return sentences
+	}
+
 	start := 0
 	for _, end := range append(locale.SentenceBreaks(b.text), len(b.text)) {
 		if first, _ := utf8.DecodeRuneInString(b.text[end:]); end < len(b.text) && unicode.IsDigit(first) {

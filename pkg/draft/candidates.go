@@ -1,82 +1,79 @@
 package draft
 
-import (
-	"slices"
+import apiv1 "tavolo/proto/tavolo/api/v1"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
-)
-
-// draftBuilder builds a draft of the minutes. It fills in the values that are certain, and lists doubtful sentences as
-// suggestions for the user to check.
+// draftBuilder builds a draft of the minutes. It fills in the values that a document states plainly, and offers the
+// rest as suggestions.
 type draftBuilder struct {
 	draft  *apiv1.ReadDocumentResponse
 	roster *roster
 
-	lowerCaseWords    vocabulary // words that the document writes in lower case, so probably not names
-	isEnglish         bool
-	isRunningText     bool // the document is a text, not a spreadsheet
-	hasReliableAgenda bool // an agenda was recognized, so a decision outside its items is only suggested
-	isPDF             bool // the file is a PDF, so its line breaks and table cells may be wrong
-
-	// isMarkedByUser is set if the user said that the text is a list of people or a decision, so no evidence is needed.
-	isMarkedByUser bool
+	lowerCaseWords vocabulary // words that the document writes in lower case, so probably not names
+	isEnglish      bool
+	isRunningText  bool // the document is a text, not a spreadsheet
+	isPDF          bool // the file is a PDF, so its line breaks and table cells may be wrong
 
 	attendance          attendanceEvidence
-	isReliableItem      []bool            // by index in outline.items: whether the title is surely an agenda item
-	firstItemByPresence map[presence]int  // for "present", "absent" and "by proxy": the agenda item of the first list
-	isHandled           map[sentence]bool // the sentences already in the draft as a decision or a suggestion
-	decisionTextsByLine map[int][]string  // the sentences of certain and possible decisions, by line number
+	firstItemByPresence map[presence]int // for "present", "absent" and "by proxy": the agenda item of the first list
+	// filledEntries has the offers that replace the draft's people if those turn out not to be all.
+	filledEntries   []*apiv1.UnusedText
+	hasUnreadPeople bool
+
+	voteParts map[int][]textPart // the votes in each table of people, by the line of its headings
+
+	isHandled   map[sentence]bool // the sentences that are already suggested
+	isInPassage map[int]bool      // the numbers of the lines with a suggested decision
 }
 
 func newBuilder() *draftBuilder {
 	draft := &apiv1.ReadDocumentResponse{}
 	return &draftBuilder{
 		draft: draft, roster: newRoster(draft),
-		firstItemByPresence: map[presence]int{}, isHandled: map[sentence]bool{},
-		decisionTextsByLine: map[int][]string{},
+		firstItemByPresence: map[presence]int{}, voteParts: map[int][]textPart{},
+		isHandled: map[sentence]bool{}, isInPassage: map[int]bool{},
 	}
 }
 
-// readOutline reads the people before the decisions, because votes refer to people and an attendance list can stand at
-// the end. day selects a column of an attendance register.
+// readOutline builds the draft of a text. It fills in no decision, because no wording shows reliably that this meeting
+// took one. day selects a column of an attendance register.
 func readOutline(doc outline, day string, isPDF bool) *apiv1.ReadDocumentResponse {
 	b := newBuilder()
-	b.lowerCaseWords, b.isEnglish = doc.lowerCaseWords, isEnglish(doc)
-	// Text that the user marked as people or as a decision arrives as one line with a label.
-	b.isRunningText, b.isPDF, b.isMarkedByUser = true, isPDF, doc.isOneLabelledLine
-	b.isReliableItem = findReliableItems(doc, b.isEnglish)
-	b.hasReliableAgenda = slices.Contains(b.isReliableItem, true)
-	for _, title := range doc.items {
-		b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title.text, Line: uint32(title.line)})
+	b.lowerCaseWords = doc.lowerCaseWords
+	b.isEnglish = isEnglish(doc)
+	b.isRunningText = true
+	b.isPDF = isPDF
+
+	for item, isReliable := range findReliableItems(doc, b.isEnglish) {
+		if title := doc.items[item]; isReliable {
+			b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title.text, Line: uint32(title.line)})
+		}
 	}
 
 	opening := openingSentences(doc)
 	b.readDetails(opening, doc)
 
+	b.readAttendance(doc, day)
+	b.readOffices(opening)
+	b.dropDoubtfulOffices()
+
+	b.offerPassages(doc, b.splitParts(doc))
+	b.suggestPeople(doc)
+	b.withdrawPartialAttendance(doc)
+	b.suggestRemainder(doc)
+	return b.draft
+}
+
+func (b *draftBuilder) readAttendance(doc outline, day string) {
 	b.attendance = findAttendanceEvidence(doc)
 
-	var tableItems []*apiv1.GuessedItem
 	for _, part := range doc.sections {
 		switch part.kind {
 		case sectionAttendance:
 			b.readList(part)
 		case sectionTable:
-			tableItems = append(tableItems, b.readTable(part, day)...)
+			b.readTable(part, day)
 		}
 	}
-	b.readOffices(opening)
-	b.dropDoubtfulOffices()
-
-	meeting := newMeetingGroup(opening)
-	b.readDecisions(doc, meeting)
-	b.dropUnreliableItems()
-	b.draft.Items = append(b.draft.Items, tableItems...)
-
-	b.suggestPeople(doc)
-	b.suggestDecisions(doc, meeting)
-	b.suggestRemainder(doc)
-	b.joinPieces(doc, meeting)
-	return b.draft
 }
 
 // maxOpeningSentences is how many of the first sentences or lines are searched for the title, day, hours and place.

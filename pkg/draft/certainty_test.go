@@ -23,7 +23,7 @@ func readText(t *testing.T, text string) *apiv1.ReadDocumentResponse {
 	return parsed
 }
 
-// results returns the totals and outcomes of the decisions in a discussion, or "suggested" if it has only suggestions.
+// results returns the totals and outcomes that are read in the likely passages of a discussion.
 func results(t *testing.T, discussion string) string {
 	t.Helper()
 	return formatResults(readText(t, opening+"\n1. Sala\n"+discussion))
@@ -32,48 +32,19 @@ func results(t *testing.T, discussion string) string {
 // formatResults is like results, for a whole draft.
 func formatResults(parsed *apiv1.ReadDocumentResponse) string {
 	var all []string
-	for _, item := range parsed.Items {
-		for _, decision := range item.Decisions {
-			result := strings.ToLower(strings.TrimPrefix(decision.Outcome.String(), "OUTCOME_"))
-			if tally := decision.Tally; tally != nil {
-				result = fmt.Sprintf("%d-%d-%d %s", tally.For, tally.Against, tally.Abstain, result)
-			}
-			all = append(all, result)
+	for _, offer := range offersIn(parsed) {
+		if !offer.isLikely {
+			continue
 		}
-	}
 
-	if len(all) == 0 && len(parsed.Unused) > 0 {
-		return "suggested"
+		decision := take(offer, parsed)
+		result := strings.ToLower(strings.TrimPrefix(decision.Outcome.String(), "OUTCOME_"))
+		if tally := decision.Tally; tally != nil {
+			result = fmt.Sprintf("%d-%d-%d %s", tally.For, tally.Against, tally.Abstain, result)
+		}
+		all = append(all, result)
 	}
 	return strings.Join(all, "; ")
-}
-
-func TestBodyInTheTitleCanDecide(t *testing.T) {
-	t.Parallel()
-
-	const decides = "adopted; adopted; rejected"
-	for _, c := range []struct{ title, subject, want string }{
-		{"Verbale della riunione del Comitato", "Il Comitato", decides},
-		{"Verbale della riunione del CUFO", "Il CUFO", decides},
-		{"VERBALE DELLA RIUNIONE DEL CUF", "Il Cuf", decides},
-		{"Verbale n. 3 della seduta ordinaria del CCM del 4 marzo 2026", "Il CCM", decides},
-		{"Verbale dell'incontro dell'Osservatorio", "L'Osservatorio", decides},
-		{"Verbale della riunione del CUFO", "Il DSM", ""},
-		{"Verbale della riunione del CUFO del DSM", "Il DSM", ""},
-		{"Verbale della riunione del comitato utenti del DSM", "Il DSM", ""},
-		{"Verbale della riunione del gruppo di lavoro del Comune", "Il Comune", ""},
-		{"Verbale dell'assemblea del CUFO", "Il CUFO", decides},
-		{"Verbale della riunione con il direttore del DSM", "Il DSM", ""},
-		{"Verbale della riunione - Sala del Comune", "Il Comune", ""},
-		{"Azienda del DSM\nVerbale della riunione", "Il DSM", ""},
-	} {
-		text := c.title + "\n\n1. Coro\n" + c.subject + " ha approvato il progetto del coro.\n" +
-			"2. Gita\n" + c.subject + " ha deciso di organizzare la gita al lago.\n" +
-			"3. Orari\n" + c.subject + " ha respinto la proposta di chiudere il sabato."
-		if got := strings.TrimPrefix(formatResults(readText(t, text)), "suggested"); got != c.want {
-			t.Errorf("%q under %q: got %q, want %q", c.subject, c.title, got, c.want)
-		}
-	}
 }
 
 func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
@@ -103,7 +74,7 @@ func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
 	}
 }
 
-func TestVote_OnSeveralLinesLeavesNoSuggestions(t *testing.T) {
+func TestVote_OnSeveralLinesIsOnePassage(t *testing.T) {
 	t.Parallel()
 
 	for start, lines := range map[string][]string{
@@ -115,7 +86,7 @@ func TestVote_OnSeveralLinesLeavesNoSuggestions(t *testing.T) {
 		for _, separator := range []string{"\n", "\n\n", "\n- ", "\n\n- ", "\n• "} {
 			text := start + separator + strings.Join(lines, separator)
 			parsed := readText(t, text)
-			if got, want := formatResults(parsed), "2-6-1 unspecified"; got != want || len(parsed.Unused) > 0 {
+			if got, want := formatResults(parsed), "2-6-1 unspecified"; got != want || len(offersIn(parsed)) != 1 {
 				t.Errorf("%q: got %q and suggestions %v, want only %q", text, got, parsed.Unused, want)
 			}
 		}
@@ -124,12 +95,15 @@ func TestVote_OnSeveralLinesLeavesNoSuggestions(t *testing.T) {
 
 func TestVote_TakesNoTotalFromTheAttendance(t *testing.T) {
 	t.Parallel()
-	const start = opening + "Presenti: Ada Riva, Ugo Bassi, Leo Dini\n\n1. Sala\nLa tenda è approvata con 2 favorevoli e "
+	three := readText(t, opening+"Presenti: Ada Riva, Ugo Bassi, Leo Dini")
+	voteWith := func(rest string) *apiv1.GuessedDecision {
+		return take(offer{pieces: []string{"La tenda è approvata con 2 favorevoli e " + rest}}, three)
+	}
 
-	if got := readText(t, start+"1 contrario.").Items[0].Decisions[0].Tally; !got.GetAbstainUnknown() {
+	if got := voteWith("1 contrario.").Tally; !got.GetAbstainUnknown() {
 		t.Errorf("got the totals %v, want unknown abstentions", got)
 	}
-	if got := readText(t, start+"1 astenuto.").Items[0].Decisions[0]; got.Tally != nil || got.PartialTally.Against != nil {
+	if got := voteWith("1 astenuto."); got.Tally != nil || got.PartialTally.Against != nil {
 		t.Errorf("got %v, want unknown votes against", got)
 	}
 }
@@ -141,39 +115,6 @@ func TestMinutesFile_IsRefusedWithTheLineOfItsMistake(t *testing.T) {
 	var got *decider.Refusal
 	if !errors.As(err, &got) || got.Code != "draft/mistake-in-line" || got.Args["line"] != "3" {
 		t.Errorf("got %v, want draft/mistake-in-line in line 3", err)
-	}
-}
-
-func TestOutcome_NeedsTheMeetingAsSubject(t *testing.T) {
-	t.Parallel()
-
-	for discussion, want := range map[string]string{
-		"Il comitato, sentita la cuoca, approva il menù.":                      "adopted",
-		"Si è stabilito di chiudere alle sei.":                                 "adopted",
-		"Dopo ampia discussione, il comitato approva il bilancio della festa.": "adopted",
-		"Il bilancio è approvato all'unanimità.":                               "adopted",
-		"Si decide di aprire ogni sabato.":                                     "adopted",
-		"Lo sportello del martedì è approvato all'unanimità.":                  "adopted",
-		"Ada Riva viene nominata referente all'unanimità.":                     "adopted",
-		"Si decide di rinviare la scelta.":                                     "no_decision",
-		"Il Consiglio regionale approva la legge.":                             "suggested",
-		"La Giunta ha approvato il piano con 6 favorevoli e 2 contrari.":       "suggested",
-		"Il piano è stato approvato dalla Regione.":                            "suggested",
-		"Il conto sarà approvato a luglio.":                                    "suggested",
-		"Il conto non può essere approvato.":                                   "suggested",
-		"Se il comitato approva, si parte.":                                    "suggested",
-		"Ada ricorda che il menù è approvato.":                                 "suggested",
-		"Nella scorsa seduta si è deciso di chiudere.":                         "suggested",
-		"Si decide di respingere la richiesta.":                                "suggested",
-		"Si rimanda all'allegato.":                                             "suggested",
-		"Art. 4 Il cassiere è eletto ogni anno.":                               "suggested",
-		"Il presente verbale viene letto, approvato e sottoscritto.":           "suggested",
-		"The repairs were carried out quickly.":                                "suggested",
-		"Dopo un giro di pareri la spunta il giallo, con buona pace di tutti":  "suggested",
-	} {
-		if got := results(t, discussion); got != want {
-			t.Errorf("%q: got %q, want %q", discussion, got, want)
-		}
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// This file reads the details of a meeting: its title, hours, place and number of people.
+// This file reads the details of a meeting: its title, place and number of people.
 
 const (
 	maxMeetingTitle = 120 // characters
@@ -18,8 +18,6 @@ const (
 	openingPhraseExpr = `\bsi (?:è|sono) (?:riunit|tenut|svolt)|\bsi (?:riunisc|tiene|svolge)|\baddì|\bcall(?:ed)? to order` +
 		`|^(?:il giorno|l'anno|oggi)\b`
 
-	// clockExpr is the part of a pattern that matches a time. Its groups are the hours, the minutes and am or pm.
-	clockExpr = `(\d{1,2})(?:[:.,]([0-5]\d))?(?:\s*([ap]\.?m\b))?`
 	// placeEndExpr is the part of a pattern that matches the first words after the name of a place. A full stop inside a
 	// sentence does not end the name, because it belongs to an abbreviation.
 	placeEndExpr = `(?:,?\s+(?:si|alle|dalle|con (?:il|la) seguente|per \pL+r(?:e|si)|in data|in seconda|il giorno|ha luogo` +
@@ -49,27 +47,6 @@ var (
 	// secondCallPattern matches "seconda convocazione", the fallback date for an assembly that lacks a quorum.
 	secondCallPattern = lazy(`(?i)\bseconda\s+convocazione\b`)
 
-	// introducedHourPattern matches a time with the word that introduces it, such as "alle ore 18" or "at 6:30 pm".
-	introducedHourPattern = lazy(`(?i)(?:\b(?:alle|dalle|ore|inizi\w*|apert\w*|at|from|time)|(?:19|20)\d\d,)[:\s]+` +
-		`(?:ore\s+|h\.?\s*)?` + clockExpr + `\b`)
-	// hourRangePattern matches a start time and an end time, such as "from 18:00 to 20:00".
-	hourRangePattern = lazy(`(?i)\b(?:d?alle|ore|from|h\.?)\s+(?:ore\s+)?` + clockExpr +
-		`\s*(?:(?:e chiusa )?alle|-|–|to|until)\s*(?:ore\s+)?` + clockExpr)
-	// hourMentionPattern matches a sign that a text gives a time of day, such as "alle" or "6 pm".
-	hourMentionPattern = lazy(`(?i)\b(?:ore|alle|dalle|inizi\w*)\b|\d\s*[ap]\.?m\b|\d:\d\d`)
-	// endTimeLabelPattern matches an Italian label with the closing time, such as "Fine: 20:30".
-	endTimeLabelPattern = lazy(`(?i)\bfine\s*:\s*` + clockExpr)
-	// meetingEndPattern matches the words that close a meeting, such as "meeting adjourned" or "la seduta è tolta".
-	meetingEndPattern = lazy(`(?i)\b(?:seduta|riunione|assemblea|incontro|meeting)\s+(?:(?:è|viene|si|was|is)\s+)?` +
-		`(?:tolta|sciolt|termin|chiu[ds]|conclu[ds]|scioglie|ended|closed|adjourned)` +
-		`|\b(?:chiu[ds]|conclud|sciolt|scioglie|toglie)\pL+ (?:la|l')\s?(?:seduta|riunione|assemblea|incontro)`)
-
-	// calledToOrderPattern matches the English wording for the actual start of a meeting, such as "called to order".
-	calledToOrderPattern = lazy(`(?i)\bto order\b|\bmeeting (?:was )?(?:opened|started|began|commenced)`)
-
-	// startWordPattern matches a word that announces the starting hour, such as "inizio" or "opened".
-	startWordPattern = lazy(`(?i)\b(?:inizi|apert|apre|cominci|open|start|beg[aiu]n|commenc|to order)`)
-
 	// placeNamePattern matches and captures a place with its lead-in, such as "Venue: Town Hall" or "presso la sede".
 	placeNamePattern = lazy(`(?i)^\W*(?:luogo|sede|dove|place|venue|location)\s*:\s*(.+)$` +
 		`|\bheld\b[^.]*?\bat\s+(the\s+\pL.+?)` + englishPlaceEndExpr +
@@ -82,7 +59,7 @@ var (
 	// headCountPattern matches and captures the number of people present, as in "Present: 27".
 	headCountPattern = lazy(`(?i)\b(?:presenti|partecipa\pL*|attended by|present)\b(?: di persona)?(?: [oe] per delega)?` +
 		`\s*:?\s*(?:n\.?|in)?\s*([\pL\d]+)(?:\s+(?:persone|soci|partecipanti|componenti|genitori|familiari` +
-		`|associati|iscritti|people|members)(?:\.?$| \(| su | di cui ))` +
+		`|associati|iscritti|people|members)(?:(?: \([^)]*\))?\.?$| su | di cui ))` +
 		`|^\W*(?:presenti|partecipanti|present)\s*:?\s*(\d+)\s*\.?$`)
 )
 
@@ -90,65 +67,28 @@ func newGuess(value string, source sentence) *apiv1.Guess {
 	return &apiv1.Guess{Value: value, Line: uint32(source.line)}
 }
 
-// readDetails reads the opening sentences. Only the closing hour can stand anywhere outside an annex.
 func (b *draftBuilder) readDetails(opening []sentence, doc outline) {
 	b.readTitle(doc)
 
 	opening = dropFirstCall(opening)
 	b.readDay(opening, doc)
+	b.readHeadCount(opening)
+	b.readHours(opening, doc)
 
 	for _, s := range opening {
-		b.readHeadCount(s.text)
-		otherEventSpan := otherEventPattern().FindStringIndex(s.text)
-		isTruncated := otherEventSpan != nil
-		if isTruncated { // the rest of the sentence is about another meeting or document
-			s.text = s.text[:otherEventSpan[0]]
-		}
-		b.readHours(s)
 		if !doc.continuesBelow[s.line] {
-			b.readPlace(s, isTruncated)
-		}
-	}
-
-	if b.draft.Until == nil {
-		b.readClosingHour(doc)
-	}
-	b.dropContradictedStart(doc)
-}
-
-// dropContradictedStart clears the starting hour if a sentence calls the meeting to order at another hour. The first
-// hour was then only the planned one.
-func (b *draftBuilder) dropContradictedStart(doc outline) {
-	for _, next := range doc.allBlocks {
-		start := b.draft.From
-		if start == nil || next.line == int(start.Line) || !calledToOrderPattern().MatchString(next.text) {
-			continue
-		}
-		actualStart := b.findHour(introducedHourPattern, next.asSentence())
-		if anyTimePattern().MatchString(next.text) && actualStart.GetValue() != start.Value {
-			b.draft.From = nil
+			b.readPlace(beforeOtherEvent(s))
 		}
 	}
 }
 
-// readClosingHour fills in the end of the meeting if exactly one sentence closes the meeting at a certain hour.
-func (b *draftBuilder) readClosingHour(doc outline) {
-	var closingTimes []*apiv1.Guess
-	for _, part := range doc.sections {
-		for _, s := range part.sentences {
-			closesMeeting := meetingEndPattern().MatchString(s.text) && !interruptionPattern().MatchString(s.text)
-			if part.kind == sectionAnnex || !closesMeeting {
-				continue
-			}
-			if hour := b.findHour(introducedHourPattern, s); hour != nil {
-				closingTimes = append(closingTimes, hour)
-			}
-		}
+// beforeOtherEvent cuts a sentence where it turns to another meeting or document.
+func beforeOtherEvent(s sentence) (head sentence, isTruncated bool) {
+	span := otherEventPattern().FindStringIndex(s.text)
+	if span == nil {
+		return s, false
 	}
-
-	if len(closingTimes) == 1 && closingTimes[0].Value > b.draft.From.GetValue() {
-		b.draft.Until = closingTimes[0]
-	}
+	return sentence{s.line, s.text[:span[0]]}, true
 }
 
 func (b *draftBuilder) readTitle(doc outline) {
@@ -186,29 +126,6 @@ func dropFirstCall(opening []sentence) (remaining []sentence) {
 	return remaining
 }
 
-func (b *draftBuilder) readHours(s sentence) {
-	if b.draft.Until == nil {
-		b.draft.Until = b.findHour(endTimeLabelPattern, s)
-	}
-	if b.draft.From != nil || meetingEndPattern().MatchString(s.text) || !b.statesStart(s) {
-		return
-	}
-
-	// Hours in brackets say when a person came or left.
-	s.text = bracketsPattern().ReplaceAllString(s.text, "")
-	if match := hourRangePattern().FindStringSubmatch(s.text); match != nil {
-		fromMeridiem, untilMeridiem := match[3], match[6] // "am", "pm" or ""
-		from, until := b.certainTime(match[1], match[2], fromMeridiem), b.certainTime(match[4], match[5], untilMeridiem)
-		usesOneClock := (fromMeridiem == "") == (untilMeridiem == "") // both times are 24-hour, or both 12-hour
-		if from != "" && until > from && usesOneClock {
-			b.draft.From, b.draft.Until = newGuess(from, s), newGuess(until, s)
-		}
-		return
-	}
-
-	b.draft.From = b.findHour(introducedHourPattern, s)
-}
-
 // readPlace sets the place of the meeting from a sentence that has a label such as "Venue:", says that the meeting was
 // held, or gave the day or the starting hour. isTruncated is set if the caller removed the end of the sentence.
 func (b *draftBuilder) readPlace(s sentence, isTruncated bool) {
@@ -231,13 +148,17 @@ func (b *draftBuilder) readPlace(s sentence, isTruncated bool) {
 	}
 }
 
-func (b *draftBuilder) readHeadCount(text string) {
-	match := headCountPattern().FindStringSubmatch(text)
-	if match == nil || b.draft.Present > 0 {
-		return
+// readHeadCount fills in the number of people only if there is one, because several may each count a part of them.
+func (b *draftBuilder) readHeadCount(opening []sentence) {
+	var counts []uint64
+	for _, s := range opening {
+		match := headCountPattern().FindStringSubmatch(s.text)
+		if count, ok := parseNumber(stringAt(match, 1) + stringAt(match, 2)); ok && count > 1 { // one group is empty
+			counts = append(counts, count)
+		}
 	}
 
-	if count, ok := parseNumber(match[1] + match[2]); ok && count > 1 { // one of the two groups is empty
-		b.draft.Present = uint32(count)
+	if len(counts) == 1 {
+		b.draft.Present = uint32(counts[0])
 	}
 }

@@ -3,11 +3,9 @@ package draft
 import (
 	"strings"
 	"unicode/utf8"
-
-	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// This file decides whether a title, an hour or a place is certain enough to be filled in.
+// This file decides whether a title or a place is certain enough to be filled in.
 
 var (
 	// proseWordPattern matches a verb or pronoun that occurs in sentences but not in headings, such as "was" or "we".
@@ -73,61 +71,6 @@ func findContinuedLines(blocks []block) map[int]bool {
 
 // continuedHeadingPattern matches the start of the second line of a heading, such as "Of the Parish Council".
 var continuedHeadingPattern = lazy(`(?i)^(?:of|held|and|del|della|dei|tenutasi)\b`)
-
-var (
-	// hourLabelPattern matches the label of a line that gives the hours of the meeting, such as "Time:".
-	hourLabelPattern = lazy(`(?i)^\W*(?:(?:data e |date (?:and|&) |meeting )?(?:start )?(?:ora|orario|time)` +
-		`|(?:ora (?:di )?)?inizio|data|date|quando|when)\s*:|^\W*(?:dalle|ore|alle ore \S+ sono presenti)\b`)
-	// anyTimePattern matches a time that cannot be a date or a plain number, such as "18:30" or "6 pm".
-	anyTimePattern = lazy(`(?i)\d:\d\d(?: ?[ap]\.?m\b)?|\d ?[ap]\.?m\b`)
-	// italianHourWordPattern matches an Italian word that introduces a time, such as "alle" (at).
-	italianHourWordPattern = lazy(`(?i)\b(?:ore|alle|dalle)\b`)
-	// interruptionPattern matches a sign that a meeting closes only for a while or in part, such as "break".
-	interruptionPattern = lazy(`(?i)\b(?:to allow|public|pubblico|session|until|reconven\w+|resum\w+|break` +
-		`|pausa|next|prossim\w+)\b`)
-)
-
-// statesStart reports whether an hour in a sentence is the start of the meeting. The sentence must have a label, open
-// the meeting, or give the meeting's day.
-func (b *draftBuilder) statesStart(s sentence) bool {
-	announcesStart := startWordPattern().MatchString(s.text) && meetingWordPattern().MatchString(s.text)
-	opensMeeting := announcesStart || openingPhrasePattern().MatchString(s.text)
-	givesDay := b.draft.Day != nil && firstDayIn(s.text) == b.draft.Day.Value
-
-	return opensMeeting || givesDay || hourLabelPattern().MatchString(s.text)
-}
-
-// findHour returns the only time that a pattern matches in a sentence. It returns nil if there are several times, or
-// if the time is ambiguous. The pattern must contain clockExpr exactly once.
-func (b *draftBuilder) findHour(hourPattern pattern, s sentence) *apiv1.Guess {
-	var times []string
-	for _, match := range hourPattern().FindAllStringSubmatch(s.text, -1) {
-		hours, minutes, meridiem := match[1], match[2], match[3]
-		// A bare number, as in "Time: 10 June" or "at 12 High Street", is a time only after "ore" or "alle".
-		if minutes != "" || meridiem != "" || italianHourWordPattern().MatchString(match[0]) {
-			times = append(times, b.certainTime(hours, minutes, meridiem))
-		}
-	}
-	isRange := hourRangePattern().MatchString(s.text) || endTimeLabelPattern().MatchString(s.text)
-	hasSecondTime := !isRange && len(anyTimePattern().FindAllString(s.text, 2)) > 1
-	if len(times) != 1 || times[0] == "" || hasSecondTime {
-		return nil
-	}
-	return newGuess(times[0], s)
-}
-
-// certainTime formats a time as hh:mm. It returns "" for a time at night, which is usually a mistake, and for an
-// English time such as "7:10", which can be in the morning or in the evening.
-func (b *draftBuilder) certainTime(hours, minutes, meridiem string) string {
-	value := formatTime(hours, minutes, meridiem)
-	isAmbiguous := b.isEnglish && meridiem == "" && value < "13:00" && !strings.HasPrefix(hours, "0")
-	isMidnight := hours == "12" && strings.HasPrefix(strings.ToLower(meridiem), "a")
-
-	if value < "06:00" || isAmbiguous || isMidnight {
-		return ""
-	}
-	return value
-}
 
 var (
 	// badPlaceNamePattern matches a place name that includes other text ("Hall 7pm"), is a placeholder ("TBC"), or may

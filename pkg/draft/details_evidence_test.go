@@ -28,25 +28,6 @@ func TestTitle_IsOnlyAHeadingThatNamesTheMeeting(t *testing.T) {
 	}
 }
 
-func TestHours_AreFilledInOnlyIfCertain(t *testing.T) {
-	t.Parallel()
-
-	for text, want := range map[string]string{
-		"The meeting opened at 7.30pm.\nThe meeting closed at 9pm.":              "19:30-21:00",
-		"Date and time: 10 June 2026, 13:00":                                     "13:00-",
-		"The meeting opened at 7:08.\nThe meeting closed at 8:52.":               "-",
-		"Time: 6:30pm\nThe meeting was called to order at 6:45pm.\nIt rained.":   "-",
-		"The meeting opened around 3:30pm and ended at 4:25pm.":                  "-",
-		"The mayor speaks in the park at 7pm":                                    "-",
-		"The meeting was closed at 8.30pm to allow the public to ask questions.": "-",
-	} {
-		parsed := readText(t, "Minutes of the meeting of the board\n"+text)
-		if got := parsed.From.GetValue() + "-" + parsed.Until.GetValue(); got != want {
-			t.Errorf("%q: got hours %q, want %q", text, got, want)
-		}
-	}
-}
-
 func TestPlace_IsLeftOutIfItRunsIntoOtherText(t *testing.T) {
 	t.Parallel()
 
@@ -78,22 +59,6 @@ func TestItems_NeedAnAgendaOrWholeNumbering(t *testing.T) {
 		}
 		if got := strings.Join(titles, "; "); got != want {
 			t.Errorf("%q: got items %q, want %q", text, got, want)
-		}
-	}
-}
-
-func TestDecision_IsSuggestedIfItsWordingIsUncertain(t *testing.T) {
-	t.Parallel()
-
-	for _, text := range []string{
-		"Ann moved to buy a tent. Tom moved an amendment to hire one. It found no support. Motion carried.",
-		"Motion made and seconded. Motion carried unanimously.",
-		"Distribuito per commenti il mese scorso. Il comitato approva.",
-		"12/26 Garden Works It was agreed to buy a tent.",
-		"Il bilancio è approvato da tutti i presenti meno uno.",
-	} {
-		if parsed := readText(t, opening+"\n"+text); len(parsed.Items) > 0 || len(parsed.Unused) == 0 {
-			t.Errorf("%q: got items %v and suggestions %v, want only suggestions", text, parsed.Items, parsed.Unused)
 		}
 	}
 }

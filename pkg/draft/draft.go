@@ -6,12 +6,12 @@
 //
 //	file to blocks          file*.go, blocks.go
 //	blocks to sections      sections*.go
-//	sections to candidates  candidates.go, which calls details.go, days.go, attendance.go, decisions.go and table*.go
+//	sections to a draft     candidates.go, which calls details.go, days.go, attendance.go, passages.go and table*.go
 //
-// A draft has two levels of certainty. A value is "filled in" only if the structure of the document supports it
-// (*_evidence.go). For example, a person stands in an attendance list, or the meeting itself is the subject of a
-// deciding verb. Other sentences that may matter are "suggested" (ReadDocumentResponse.Unused), and record nothing
-// unless a person accepts them. The draft always has the whole text. U+FFFD marks each part that could not be read.
+// A value is "filled in" only if the structure of the document supports it (*_evidence.go). For example, a person stands
+// in an attendance list of which every line is understood. Other sentences that may matter, and all decisions of a text,
+// are "suggested" (ReadDocumentResponse.Unused). They record nothing unless a person says what they are, and chosen.go
+// then reads them. The draft always has the whole text. U+FFFD marks each part that could not be read.
 //
 // A file that exceeds a limit is refused with an error code, and is never truncated. The libraries that parse documents
 // can still hang or run out of memory, so a server must call Read in a separate process.
@@ -50,10 +50,14 @@ func Answer(request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, er
 	draft := doc.draft
 	switch {
 	case draft != nil: // a structured minutes file is already converted
-	case doc.rows != nil:
+	case request.ReadAs == decisionSuggestion:
+		draft = readChosenDecision(doc.lines, request.Voters)
+	case request.ReadAs == peopleSuggestion:
+		draft = readChosenPeople(doc.lines)
+	case doc.rows != nil && !listsDecisions(doc.rows):
 		draft = readSheet(doc.rows, request.Day)
 	default:
-		frontMatter, body := splitBlocks(doc.lines)
+		frontMatter, body := splitBlocks(strings.Split(text, "\n"))
 		draft = readOutline(splitSections(frontMatter, body), request.Day, doc.inferredCells)
 	}
 
@@ -73,6 +77,8 @@ func Answer(request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, er
 
 func openRequest(request *apiv1.ReadDocumentRequest) (*document, error) {
 	switch {
+	case request.ReadAs != apiv1.Suggestion_SUGGESTION_UNSPECIFIED:
+		return &document{lines: splitLines(request.Text)}, nil
 	case request.Text != "":
 		return openText("", []byte(request.Text), request.Text)
 	case len(request.File) > MaxBytes:

@@ -19,6 +19,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
+// formatDraft shows each likely passage after "?", with its item and with what is read in it once a person takes it.
 func formatDraft(d *apiv1.ReadDocumentResponse) string {
 	var b strings.Builder
 	say := func(name string, g *apiv1.Guess) {
@@ -52,16 +53,27 @@ func formatDraft(d *apiv1.ReadDocumentResponse) string {
 	for _, i := range d.Items {
 		fmt.Fprintf(&b, "* %s\n", i.Title)
 		for _, x := range i.Decisions {
-			fmt.Fprintf(&b, "  > %s [%s", x.Words, strings.ToLower(strings.TrimPrefix(x.How.String(), "HOW_DECIDED_")))
-			if x.Tally != nil {
-				fmt.Fprintf(&b, " %d-%d-%d", x.Tally.For, x.Tally.Against, x.Tally.Abstain)
-			}
-			for _, v := range x.Ballots {
-				fmt.Fprintf(&b, " %s:%s", strings.Fields(d.People[v.Person].Name)[0], map[eventv1.Choice]string{1: "+", 2: "-", 3: "0"}[v.Choice])
-			}
-			fmt.Fprintf(&b, "] %s\n", strings.ToLower(strings.TrimPrefix(x.Outcome.String(), "OUTCOME_")))
+			fmt.Fprintf(&b, "  > %s\n", formatDecision(x, d.People))
 		}
 	}
+	for _, offer := range offersIn(d) {
+		if offer.isLikely {
+			fmt.Fprintf(&b, "? %s > %s\n", offer.item, formatDecision(take(offer, d), d.People))
+		}
+	}
+	return b.String()
+}
+
+func formatDecision(x *apiv1.GuessedDecision, people []*apiv1.GuessedPerson) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s [%s", x.Words, strings.ToLower(strings.TrimPrefix(x.How.String(), "HOW_DECIDED_")))
+	if x.Tally != nil {
+		fmt.Fprintf(&b, " %d-%d-%d", x.Tally.For, x.Tally.Against, x.Tally.Abstain)
+	}
+	for _, v := range x.Ballots {
+		fmt.Fprintf(&b, " %s:%s", strings.Fields(people[v.Person].Name)[0], map[eventv1.Choice]string{1: "+", 2: "-", 3: "0"}[v.Choice])
+	}
+	fmt.Fprintf(&b, "] %s", strings.ToLower(strings.TrimPrefix(x.Outcome.String(), "OUTCOME_")))
 	return b.String()
 }
 
@@ -124,8 +136,7 @@ Si decide all'unanimità di aprire il sabato.`
 const sampleDraft = `day: 2026-03-05
 - Ada Riva, user
 - Bruno Sasso
-* Apertura del sabato
-  > Si decide all'unanimità di aprire il sabato. [agreed] adopted
+? Apertura del sabato > Si decide all'unanimità di aprire il sabato. [agreed] adopted
 `
 
 func zipped(t *testing.T, parts map[string]string) []byte {

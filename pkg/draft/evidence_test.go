@@ -85,31 +85,17 @@ func TestTable_RoleOfMemberIsNotAHeading(t *testing.T) {
 	}
 }
 
-func TestPeople_AreSuggestedOnce(t *testing.T) {
-	t.Parallel()
-
-	for _, list := range []string{
-		"Present: Alderman Reed, Alderman Hale",
-		"Present\tApologies\nAlderman Reed\tEve Moss\n\tMeg Lowe",
-	} {
-		parsed := readText(t, "Minutes of the meeting of the board\n\n"+list+"\n\n1. Fair\nIt went well.")
-		if got := suggested(parsed, apiv1.Suggestion_SUGGESTION_PEOPLE); len(got) != 1 {
-			t.Errorf("%q: got suggestions %q, want one", list, got)
-		}
-	}
-}
-
 func TestDecision_IncludesTheMotionThatWasSeconded(t *testing.T) {
 	t.Parallel()
 	const want = "Ann motioned to approve the hedge contract. Tom seconded the motion and the motion passed unanimously."
 
 	parsed := readText(t, "Minutes of the meeting of the board\n1. Hedge\n"+want)
-	if got := parsed.Items[0].Decisions; len(got) != 1 || got[0].Words != want {
+	if got := offersIn(parsed); len(got) != 1 || strings.Join(got[0].pieces, " ") != want {
 		t.Errorf("got decisions %v, want one with the words %q", got, want)
 	}
 }
 
-func TestPeople_DoubtfulEntriesAreSuggested(t *testing.T) {
+func TestPeople_AreAllFilledInOrAllOffered(t *testing.T) {
 	t.Parallel()
 	const title = "Minutes of the meeting of the board\n"
 
@@ -117,29 +103,29 @@ func TestPeople_DoubtfulEntriesAreSuggested(t *testing.T) {
 		"Present: Ann Reed, Tom McNeill, Mary Ann Shaw, Eve O'Dell":                                  "Ann Reed; Tom McNeill; Mary Ann Shaw; Eve O'Dell",
 		"Present:\n- [x] Ann Reed\n- [ ] Tom Hale":                                                   "Ann Reed; Tom Hale (absent)",
 		"Present: Ann Reed, Tom HaleY, Eve Moss":                                                     "suggested",
-		"Present: Ann Reed, Tom Hale Northfield, Eve Moss":                                           "Ann Reed; Eve Moss; suggested",
+		"Present: Ann Reed, Tom Hale Northfield, Eve Moss":                                           "suggested",
 		"Present:\n- Ann Reed\n- Tom Hale (could not come)":                                          "suggested",
 		"Present:\n- Ann Reed\n- Bright Futures - Tom Hale":                                          "suggested",
 		"Present:\n✓ Ann Reed\n✗ Tom Hale":                                                           "suggested",
-		"Present:\nAnn Reed\nKitchen Rota\nThe rota has gaps.":                                       "Ann Reed; suggested",
+		"Present:\nAnn Reed\nKitchen Rota\nThe rota has gaps.":                                       "suggested",
 		"Present:\nAnn Reed, Bright Futures\nTom Hale, Green Acres":                                  "suggested",
 		"Present: Ann Reed, Tom Hale, Mary Ann\nShaw, Eve Moss, Joe Bell":                            "suggested",
 		"Present:\n- [ ] Ann Reed\n- [ ] Tom Hale":                                                   "suggested",
 		"Present:\n- Ann Reed*\n- Tom Hale\n- Eve Moss":                                              "suggested",
 		"Present:\n- Ann Reed - Y\n- Tom Hale\n- Eve Moss":                                           "suggested",
 		"Present:\n- AR Ann Reed\n- TH Tom Hale":                                                     "suggested",
-		"- Present\n  - Ann Reed\n  - Tom Hale\n- Spring Fair\n  - it rained":                        "Ann Reed; Tom Hale; suggested",
+		"- Present\n  - Ann Reed\n  - Tom Hale\n- Spring Fair\n  - it rained":                        "suggested",
 		"Apologies\n\nSpring Fair\n\nIt rained.":                                                     "suggested",
 		"Present (in bold): Ann Reed, Tom Hale":                                                      "suggested",
 		"Present: Ann Reed, Tom Hale\nApologies: Tom Hale":                                           "suggested",
 		"Present: Ann Reed, Tom Hale\n\nTom Hale was absent.":                                        "suggested",
-		"Present: Ann Reed\nAbsent: Tom Hale\n\nTom joined for the vote.":                            "Ann Reed; suggested",
-		"Present: Ann Reed, Tom Hale, Eve Moss, Joe Bell, Meg Lowe, Ian":                             "Ann Reed; Tom Hale; Eve Moss; Joe Bell; Meg Lowe; suggested",
+		"Present: Ann Reed\nAbsent: Tom Hale\n\nTom joined for the vote.":                            "suggested",
+		"Present: Ann Reed, Tom Hale, Eve Moss, Joe Bell, Meg Lowe, Ian":                             "suggested",
 		"\nName\tPresent\nAnn Reed\tx\nTom Hale\tabroad\n\nThe fair went well, as it did last year.": "suggested",
 		"Present: Alderman Reed, Alderman Hale":                                                      "suggested",
 		"Absent: Ann Reed, Tom Hale Guests: Eve Moss":                                                "suggested",
 		"Expected attendees: Ann Reed, Tom Hale":                                                     "suggested",
-		"Present: Ann Reed\n\n1. Trip\nParticipants: Tom Hale, Eve Moss, Joe Bell":                   "Ann Reed; suggested",
+		"Present: Ann Reed\n\n1. Trip\nParticipants: Tom Hale, Eve Moss, Joe Bell":                   "suggested",
 	} {
 		parsed := readText(t, title+list)
 
@@ -160,29 +146,6 @@ func TestPeople_DoubtfulEntriesAreSuggested(t *testing.T) {
 	}
 }
 
-func TestDecision_NeedsEvidenceBeyondItsVerb(t *testing.T) {
-	t.Parallel()
-
-	for discussion, want := range map[string]string{
-		"Ada illustra il preventivo della tenda.\nIl comitato approva.":                         "adopted",
-		"La tenda è approvata con 9 voti contro 4.":                                             "9-4-0 adopted",
-		"Si decide di comprare sedie pieghevoli.\nSi è deciso di comprare le sedie pieghevoli.": "adopted",
-		"Signed by the secretary\nMotion carried.":                                              "suggested",
-		"La tenda è vecchia. Anche le sedie sono molto scomode. Il comitato approva.":           "suggested",
-		"Ann moved to buy a gate. Tom moved to buy two. No one seconded and the amendment died. " +
-			"No one opposed Ann's motion. Motion carried.": "suggested",
-		"The motion to adjourn was carried.":                          "suggested",
-		"Abbiamo deciso di tornare a casa.":                           "suggested",
-		"Si decide di non comprare la tenda.":                         "suggested",
-		"Decision: none":                                              "suggested",
-		"\n2. Comunicazioni\nIl progetto della palestra è approvato.": "suggested",
-	} {
-		if got := results(t, discussion); got != want {
-			t.Errorf("%q: got %q, want %q", discussion, got, want)
-		}
-	}
-}
-
 func TestDecision_IsSuggestedInAnyWords(t *testing.T) {
 	t.Parallel()
 
@@ -191,13 +154,12 @@ func TestDecision_IsSuggestedInAnyWords(t *testing.T) {
 		"Si sposta la festa a settembre.":                   true,
 		"The meeting instructed the clerk to write.":        true,
 		"All others present, Ann Reed too, were in favour.": true,
-		"This was appr oved.":                               true,
-		"Ada Riva: 21":                                      true,
-		"The fee will be raised in May.":                    true,
-		"RESHUFFLED":                                        true,
-		"Il comitato discute a lungo.":                      false,
-		"Si ricorda la festa di settembre.":                 false,
-		"Letto, approvato e sottoscritto.":                  false,
+		"Ada Riva: 21":                      true,
+		"The fee will be raised in May.":    true,
+		"RESHUFFLED":                        true,
+		"Il comitato discute a lungo.":      false,
+		"Si ricorda la festa di settembre.": false,
+		"Letto, approvato e sottoscritto.":  false,
 	} {
 		parsed := readText(t, opening+"\n1. Sala\nCandidature\n"+line+"\nSe ne riparla con calma in autunno.")
 		if got := slices.Contains(suggested(parsed, apiv1.Suggestion_SUGGESTION_DECISION), line); got != want {
@@ -221,7 +183,6 @@ func TestDecision_IsSuggestedByItsPosition(t *testing.T) {
 	}
 }
 
-// The client sends a sentence that a person has marked as a decision under the label "Decisione:".
 func TestChosenSentence_OffersItsTotals(t *testing.T) {
 	t.Parallel()
 
@@ -244,13 +205,7 @@ func TestChosenSentence_OffersItsTotals(t *testing.T) {
 		"Approvato l'orario 9-12 con 5 voti a 2.":      "5-2",
 		"The motion was defeated by 5-2.":              "2-5",
 	} {
-		items := readText(t, "Decisione: "+sentence).Items
-		if len(items) != 1 {
-			t.Errorf("%q: got %d items, want 1", sentence, len(items))
-			continue
-		}
-
-		tally := items[0].Decisions[0].Tally
+		tally := chosenDecision(sentence).Tally
 		if got := fmt.Sprintf("%d-%d", tally.GetFor(), tally.GetAgainst()); got != want {
 			t.Errorf("%q: got totals %s, want %s", sentence, got, want)
 		}
@@ -286,23 +241,6 @@ func TestItem_NeedsATopic(t *testing.T) {
 		items := readText(t, "Minutes\n\n1. Garden\nIt is dry.\n\n2. Library\nIt is full.\n\n3. "+title).Items
 		if len(items) != 2 {
 			t.Errorf("%q: got items %v, want only Garden and Library", title, items)
-		}
-	}
-}
-
-func TestItem_TakesTheHeadingAboveItsDecision(t *testing.T) {
-	t.Parallel()
-	const decision = "The April minutes were approved unanimously."
-
-	for heading, want := range map[string]string{
-		"104. PREVIOUS MINUTES":     "PREVIOUS MINUTES",
-		"Review of the minutes:":    "Review of the minutes",
-		"Ann Reed":                  "The April minutes were approved unanimously",
-		"Ann read out the minutes.": "The April minutes were approved unanimously",
-	} {
-		items := readText(t, "Garden committee\nPresent: Ann Reed, Tom Hale\n\n"+heading+"\n\n"+decision).Items
-		if len(items) != 1 || items[0].Title != want {
-			t.Errorf("%q: got items %v, want one with the title %q", heading, items, want)
 		}
 	}
 }

@@ -15,9 +15,9 @@ type itemSource int
 
 const (
 	fromGuess  itemSource = iota // an unmarked line that only looks like a heading
-	fromAgenda                   // an entry of a list under a label such as "Ordine del giorno"
+	fromAgenda                   // an entry under a label such as "Ordine del giorno", or in a column "Argomento"
 	fromNumber
-	fromMarkup // a marked heading ("# Budget"), or the first cell of a row that states a decision
+	fromMarkup // a marked heading ("# Budget"), or the topic of a row that states a decision
 )
 
 // itemOrigin describes where and how the title of an agenda item was found, which shows how reliable the title is.
@@ -134,74 +134,18 @@ func isCleanItemTitle(title string, allowLong bool) bool {
 	return !isMalformed && !isCutOff && !isSentence && !hasNoTopic
 }
 
-// belongsToItem reports whether a possible decision surely belongs to the agenda item above it. The risk is that the
-// parser missed a heading between the two. That is ruled out if the headings are marked or consecutively numbered, or
-// if the decision directly follows the title or the item's last decision.
-func (b *draftBuilder) belongsToItem(doc outline, item int, candidate *decisionCandidate) bool {
+// titleAbove returns the title under which a passage that starts in a line is offered, or nil if there is none. A line
+// that only looks like a heading counts only for the text directly below it.
+func (o outline) titleAbove(line int) *apiv1.Guess {
+	item := o.itemAt(line)
 	if item == noItem {
-		return false
+		return nil
 	}
 
-	origin, title, line := doc.origins[item], doc.items[item], candidate.sentences[0].line
-	itemDecisions := b.draft.Items[item].Decisions
-	followsLastDecision := len(itemDecisions) > 0 && line <= int(itemDecisions[len(itemDecisions)-1].Line)+1
-	isDirectlyBelow := origin.firstTextLine == line || followsLastDecision
-	if b.isReliableItem[item] {
-		return origin.source == fromNumber || isDirectlyBelow || candidate.followsFullSentences // no heading between
+	origin, title := o.origins[item], o.items[item]
+	isTitle := origin.source != fromGuess || (origin.firstTextLine == line && isCleanItemTitle(title.text, false))
+	if !isTitle || o.continuesBelow[title.line] || namesNoTopic(title.text) || partOfMinutesPattern().MatchString(title.text) {
+		return nil
 	}
-
-	isCompleteTitle := !origin.hasTextAfterTitle && !doc.continuesBelow[title.line]
-	isDoubtfulPDFTitle := b.isPDF && origin.number != item+1 // many short lines of a PDF are not headings
-	isHeading := origin.source == fromMarkup || isDirectlyBelow && !isDoubtfulPDFTitle
-	return isCompleteTitle && isHeading && isCleanItemTitle(title.text, false)
-}
-
-// headingNumberPattern matches the heading numbers that numberMarkPattern rejects: "105. ", "82/19 ", "3.1 ", "III. ".
-var headingNumberPattern = lazy(`^(?:\d[\d./]*|[IVX]+\.)\s+`)
-
-// itemForHeading makes the line directly above a decision an agenda item, and returns the item's index. It returns
-// noItem unless that line is clearly a short heading and shares a word with the decision.
-func (b *draftBuilder) itemForHeading(doc outline, decision *decisionCandidate) int {
-	const minLetters = 5 // shorter words are shared by chance
-
-	index, _ := slices.BinarySearchFunc(doc.allBlocks, decision.sentences[0].line, func(next block, line int) int {
-		return next.line - line
-	})
-	if index < 2 { // the first block is the title of the document
-		return noItem
-	}
-
-	heading := doc.allBlocks[index-1]
-	title := strings.TrimSuffix(headingNumberPattern().ReplaceAllString(heading.text, ""), ":")
-	isEntry := heading.kind == blockBullet || heading.kind == blockRow
-	standsApart := heading.kind == blockHeading || (heading.afterGap && !isEntry)
-	isOneLinePhrase := !doc.isWrapped(heading.line) && !endsSentence(title)
-	hasColonOrDate := strings.Contains(title, ":") || firstDayIn(title) != ""
-	if !standsApart || !isOneLinePhrase || hasColonOrDate {
-		return noItem
-	}
-
-	decisionWords := newWordSet(foldedKey(decision.text()))
-	isShared := func(word string) bool { return len(word) >= minLetters && decisionWords[word] }
-	withoutBrackets := strings.NewReplacer("[", "", "]", "").Replace(title)
-	if !isCleanItemTitle(withoutBrackets, false) || !slices.ContainsFunc(foldedWords(title), isShared) {
-		return noItem
-	}
-
-	if last := len(b.draft.Items) - 1; last >= len(doc.items) && int(b.draft.Items[last].Line) == heading.line {
-		return last // an earlier decision under this heading has added the item
-	}
-	b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title, Line: uint32(heading.line)})
-	return len(b.draft.Items) - 1
-}
-
-func (b *draftBuilder) dropUnreliableItems() {
-	items := b.draft.Items
-	b.draft.Items = nil
-
-	for i, item := range items {
-		if len(item.Decisions) > 0 || b.isReliableItem[i] {
-			b.draft.Items = append(b.draft.Items, item)
-		}
-	}
+	return newGuess(title.text, title)
 }

@@ -1,9 +1,6 @@
 package draft
 
-import (
-	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
-)
+import eventv1 "tavolo/proto/tavolo/event/v1"
 
 const authorityExpr = `(?:dirett(?:ore|rice)|direzione|dirigente|primari[oa]|azienda|director|manage(?:r|ment)|head of \pL+)`
 
@@ -18,23 +15,6 @@ var (
 		`.{0,25}` + authorityExpr + `|\b(?:subject to|pending|needs?) (?:the )?` + authorityExpr + `(?:'s)? (?:approval|confirmation)` +
 		`|\b` + authorityExpr + ` (?:deve|dovrà|must|has to) (?:conferm|approv|ratific|confirm)`)
 )
-
-func (c *decisionCandidate) suggestLastWord(decision *apiv1.GuessedDecision) {
-	texts := make([]string, 0, len(c.sentences)+1)
-	for _, s := range c.sentences {
-		texts = append(texts, s.text)
-	}
-	if !statesResult(c.nextSentence) { // otherwise it is a decision of its own
-		texts = append(texts, c.nextSentence)
-	}
-
-	for _, text := range texts {
-		if lastWord := lastWordIn(text); lastWord != eventv1.LastWord_LAST_WORD_UNSPECIFIED {
-			decision.SuggestedLastWord, decision.LastWordBecause = lastWord, shorten(text, maxDecisionText)
-			return
-		}
-	}
-}
 
 func lastWordIn(text string) eventv1.LastWord {
 	switch {

@@ -21,7 +21,6 @@ func TestPeople_InAlignedLists(t *testing.T) {
 	for name, text := range map[string]string{
 		"label in the first row":    "Presenti: ...... Ugo Bassi\tCircolo Aurora\nLeo Dini (LD) Circolo Aurora\n\nAssenti:\tPia Conti",
 		"no heading over names":     "\tPresente\tAssente\nUgo Bassi\tX\t\nLeo Dini\tin videoconferenza\t\nPia Conti\t\tX",
-		"guests after the absent":   "Present: Ugo Bassi, Leo Dini\nAbsent: Pia Conti\nGuests: Ivo Sala and Lia Tosco",
 		"descriptions after colons": "Present: Ugo Bassi: Parks and Gardens; Leo Dini: Library\nAbsent: Pia Conti",
 		"loose Markdown list":       "## Roll call\n### Officers Present\n- Ugo Bassi\n\n- Leo Dini\n### Officers Absent\n- Pia Conti",
 	} {
@@ -84,15 +83,13 @@ func TestAbstentionsAreUnknownUnlessStated(t *testing.T) {
 	t.Parallel()
 
 	for discussion, want := range map[string]bool{
-		"La tenda è approvata con 2 favorevoli e 1 contrario.":                 true, // although all three voted
+		"La tenda è approvata con 2 favorevoli e 1 contrario.":                 true,
 		"La tenda è approvata con 2 favorevoli e nessun contrario.":            true,
 		"La tenda è approvata con 2 favorevoli, 0 contrari e nessun astenuto.": false,
 		"Ugo moved to buy a tent. Leo seconded. Motion carried 2-0.":           true,
 	} {
-		parsed := readText(t, opening+"Presenti: Ugo Bassi, Leo Dini, Pia Conti\n\n1. Sala\n"+discussion)
-		decisions := parsed.Items[0].Decisions
-		if len(decisions) != 1 || decisions[0].Tally.GetFor() != 2 || decisions[0].Tally.AbstainUnknown != want {
-			t.Errorf("%q: got %v, want 2 in favour and abstain_unknown %t", discussion, decisions, want)
+		if got := chosenDecision(discussion).Tally; got.GetFor() != 2 || got.AbstainUnknown != want {
+			t.Errorf("%q: got %v, want 2 in favour and abstain_unknown %t", discussion, got, want)
 		}
 	}
 }
@@ -100,7 +97,7 @@ func TestAbstentionsAreUnknownUnlessStated(t *testing.T) {
 func TestIncompleteTotalsAreOffered(t *testing.T) {
 	t.Parallel()
 
-	got := readText(t, opening+"\n1. Sala\nLa tenda è approvata con 17 favorevoli e un astenuto.").Items[0].Decisions[0]
+	got := chosenDecision("La tenda è approvata con 17 favorevoli e un astenuto.")
 	if partial := got.PartialTally; got.Tally != nil || partial.GetFor() != 17 || partial.Against != nil {
 		t.Errorf("got %v, want no tally, 17 in favour and unknown votes against", got)
 	}
@@ -117,7 +114,7 @@ func TestSuggestionsSayWhatTheyMayBe(t *testing.T) {
 		got[unused.Words] = strings.TrimPrefix(unused.Suggestion.String(), "SUGGESTION_")
 	}
 	want := map[string]string{
-		"Presenti:, Ugo Bassi, Leo Dini":  "PEOPLE",
+		"Ugo Bassi (Leo Dini)":            "PEOPLE",
 		"La cassa ha 300 euro.":           "UNSPECIFIED",
 		"Il Circolo ha scelto il giallo.": "DECISION",
 		"Tende nuove in sala":             "DECISION",

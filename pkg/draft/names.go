@@ -81,7 +81,8 @@ func parseName(text string) string {
 	if len(words) == 0 || len(words) > maxNameWords || len(text) > maxNameBytes {
 		return ""
 	}
-	if strings.ContainsAny(text, "0123456789:?!@/") || nonNameWords[strings.ToLower(words[0])] ||
+	startsWithArticle := words[0] == "la" || words[0] == "lo" // "la Caposala", unlike "La Rosa"
+	if strings.ContainsAny(text, "0123456789:?!@/") || nonNameWords[strings.ToLower(words[0])] || startsWithArticle ||
 		officesIn(text) != nil {
 		return ""
 	}
@@ -214,6 +215,9 @@ func parseList(list string) (parsed parsedList) {
 	for _, entry := range joinHeadings(splitEntries(bracketDescriptions(list))) {
 		if heading, rest, ok := cutHeading(entry); ok {
 			headingSide = ""
+			if standsForUnnamed(heading) && !articles[stringAt(foldedWords(heading), 0)] { // "26 genitori di cui"
+				parsed.unread = append(parsed.unread, strings.TrimSpace(heading))
+			}
 			if constituencyIn(heading) != "" || groupLabelPattern().MatchString(heading) {
 				headingSide, entry, previous = certainConstituencyIn(heading), rest, nil
 			}

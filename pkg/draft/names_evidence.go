@@ -13,39 +13,45 @@ import (
 // isReliableList reports whether an attendance list is clear enough to add its people to the draft without asking the
 // user. Every line must be understood, and the rest of the document must not contradict the list.
 func (b *draftBuilder) isReliableList(list *section, style listStyle) bool {
-	if !b.isListOfMeeting(list) || repeatsName(list) {
+	if list.isInSentence || !b.isListOfMeeting(list) || repeatsName(list) || countsOthers(list, style) {
 		return false
 	}
 
-	doubtfulCount := 0
 	for i, entry := range list.sentences {
-		if entry.text == "" || b.mayBeHeading(list, i) {
-			continue
-		}
-		if strings.ContainsAny(entry.text, emptyBoxes) && !b.attendance.hasTickedBox {
+		if entry.text != "" && (b.mayBeHeading(list, i) || breaksName(list, i) || !b.understands(list, entry.text, style)) {
 			return false
 		}
+	}
+	return true
+}
 
-		people := parseEntries(entry.text)
-		isContradicted := func(p *apiv1.GuessedPerson) bool {
-			return b.attendance.contradicts(p.Name, list.isAbsent(p))
-		}
-		if slices.ContainsFunc(people, isContradicted) || !b.isReliableLine(entry.text, people, style) {
-			return false
-		}
-		if b.hasUnclearParts(list, entry.text, style) || breaksName(list, i) {
-			return false
-		}
-
-		doubtfulInLine := len(b.findDoubtfulNames(entry.text, people, style))
-		if doubtfulInLine > 0 && wordCount(entry.text) == 1 { // the word may be a heading over other people
-			return false
-		}
-		doubtfulCount += doubtfulInLine
+// understands reports whether a line of a list has people, and nothing that may stand for anyone else.
+func (b *draftBuilder) understands(list *section, line string, style listStyle) bool {
+	parsed := parseLine(line)
+	hasOtherText := len(parsed.proseEntries) > 0 || len(slices.DeleteFunc(parsed.unread, isAffiliation)) > 0
+	hasOnlyEmptyBoxes := strings.ContainsAny(line, emptyBoxes) && !b.attendance.hasTickedBox
+	if len(parsed.people) == 0 || hasOtherText || hasOnlyEmptyBoxes {
+		return false
 	}
 
-	const namesPerDoubtful = 6 // a list may have one doubtful name for every six names
-	return doubtfulCount <= style.people/namesPerDoubtful
+	nameFragments := style.findNameFragments(line, parsed.people)
+	isDoubtful := func(person *apiv1.GuessedPerson) bool {
+		name := person.Name
+		mayBeNoName := nameFragments[name] || b.mayBePlaceholder(person, line, style)
+		mayBeMisread := hasSuspectSpelling(name) || mayIncludeAffiliation(name) || sharesSurname(name, line)
+		return mayBeNoName || mayBeMisread || b.attendance.contradicts(name, list.isAbsent(person))
+	}
+	return !slices.ContainsFunc(parsed.people, isDoubtful) && b.isReliableLine(line, parsed.people, style) &&
+		!b.hasUnclearParts(list, line, style)
+}
+
+// labelCountPattern matches and captures the number in a label such as "Presenti (12):" or "Sono presenti 12 soci:".
+var labelCountPattern = lazy(`(?i)\b(?:(?:pre|as|ab)sent[ei]?|partecipanti)\W+(?:n\W+|i |in )?([\pL\d]+)[^:]*:`)
+
+// countsOthers reports whether the label of a list gives another number of people than the list names.
+func countsOthers(list *section, style listStyle) bool {
+	count, ok := parseNumber(stringAt(labelCountPattern().FindStringSubmatch(list.label.text), 1))
+	return ok && int(count) != style.people
 }
 
 // repeatsName reports whether a list has the same name twice. Only the user knows if that is a mistake or two people.
@@ -63,24 +69,11 @@ func repeatsName(list *section) bool {
 	return false
 }
 
-// findDoubtfulNames returns the names in a line that may be misread, because they are oddly spelt or a single word.
-func (b *draftBuilder) findDoubtfulNames(line string, people []*apiv1.GuessedPerson, style listStyle) wordSet {
-	doubtfulNames := style.findNameFragments(line, people)
-	for _, person := range people {
-		isOrdinaryWord := b.lowerCaseWords[strings.ToLower(person.Name)]
-		if isOrdinaryWord || hasSuspectSpelling(person.Name) || b.mayBePlaceholder(person, line, style) {
-			doubtfulNames[person.Name] = true
-		}
-	}
-	return doubtfulNames
-}
-
 // isReliableLine reports whether a line of an attendance list has only names of people and known notes such as "chair".
 // Nothing in the line may put a person's attendance in doubt.
 func (b *draftBuilder) isReliableLine(line string, people []*apiv1.GuessedPerson, style listStyle) bool {
 	for _, person := range people {
-		isEverydayWord := b.lowerCaseWords[strings.ToLower(person.Name)] // such as "Will"; the caller checks these
-		if !b.lowerCaseWords.isPlainName(person.Name) && !isEverydayWord {
+		if !b.lowerCaseWords.isPlainName(person.Name) {
 			return false
 		}
 	}

@@ -222,5 +222,5 @@ var jobWords = newWordSet("officer councillor councilor engineer captain lieuten
 	"mr mrs ms dr cr clr cllr rev revd sir fr chairwoman chairperson alderman aldermen alderperson supervisor supervisors",
 	"senator selectman selectmen deputy interim acting vp ceo marshal planner librarian principal maestra maestro",
 	"pastor elder judge coach delegate governor regent police ltd inc person ambasciatore console professore dottore",
-	"revisore referente delegato rappresentante",
+	"revisore referente delegato rappresentante caposala primario primaria tirocinante dottoressa professoressa preside",
 	"coordinatore coordinatrice ministero fondazione consorzio circolo gruppo istituto ufficio società srl spa onlus")

@@ -13,6 +13,7 @@ import (
 var (
 	// affiliationWords precede the name of an organisation or a place: "Eve from Leeds", "del Comune di Lodi".
 	affiliationWords = newWordSet("di del dello della dell dei degli delle in presso of from at via")
+	definiteArticles = newWordSet("il lo la i gli le the")
 	// exceptionWords say that the people of an entry may not share the attendance of their list.
 	exceptionWords = newWordSet("tranne eccetto eccezione escluso esclusa esclusi salvo senza non manca mancano mancava",
 		"sostituisce sostituzione posto except excluding but not without behalf instead replacing")
@@ -50,6 +51,8 @@ func namesInProse(text string) (names []proseName, isComplete bool) {
 		run, before := strings.Join(words[start:end], " "), stringAt(words, start-1)
 		switch name := parseName(run); {
 		case !slices.ContainsFunc(foldedWords(run), func(word string) bool { return !isDescriptionWord(word) }):
+		case definiteArticles[strings.ToLower(before)] && !honorificPattern().MatchString(run): // "la Caposala"
+			isComplete = false
 		case affiliationWords[before]:
 			isComplete = isComplete && !hasName(run)
 		case name != "" && vocabulary{}.isPlainName(name) && !hasSuspectSpelling(name) &&
@@ -113,18 +116,17 @@ func peopleInProse(entry string) (people []*apiv1.GuessedPerson, isComplete bool
 	return people, isComplete && !isUnknownText && (len(people) > 0 || !standsForUnnamed(text))
 }
 
-// standsForUnnamed reports whether an entry counts people without naming them: "due familiari", "gli utenti".
+// standsForUnnamed reports whether an entry counts people without naming them: "due familiari", "l'infermiera".
 func standsForUnnamed(entry string) bool {
-	words := strings.Fields(entry)
+	words := strings.Fields(strings.ReplaceAll(entry, "'", " "))
 	if len(words) < 2 {
 		return false
 	}
 
 	first := strings.ToLower(words[0])
 	_, isCount := parseNumber(first)
-	isSide := (first == "gli" || first == "i" || first == "le") && constituencyIn(entry) != ""
 	isQuantity := (isCount || quantityWords[first]) && (startsLower(words[1]) || constituencyIn(entry) != "")
-	return isSide || isQuantity || relativePattern().MatchString(entry)
+	return (articles[first] && officesIn(entry) == nil) || isQuantity || relativePattern().MatchString(entry)
 }
 
 // namesSomeone ignores the first word of a sentence, whose capital letter says nothing.
@@ -144,7 +146,8 @@ func bracketsWithPeople(entry string) (texts []string) {
 
 		names, _ := namesInProse(text)
 		followsRole := constituencyIn(bracketsPattern().ReplaceAllString(entry, "")) != "" && parsePerson(entry) == nil
-		if len(names) > 0 && (followsRole || companionPattern().MatchString(text)) {
+		isFullName := len(names) > 0 && hasSeveralWords(names[0].name) && strings.HasPrefix(text, names[0].name)
+		if len(names) > 0 && (followsRole || isFullName || companionPattern().MatchString(text)) {
 			texts = append(texts, text)
 		}
 	}

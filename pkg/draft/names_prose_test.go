@@ -33,7 +33,7 @@ func TestChosenList_GuessesNoSideAndDropsNoOne(t *testing.T) {
 		// A side comes only from a bracket or a heading.
 		"Ada (non utente), Leo (responsabile utenti)":             "Ada; Leo",
 		"Kim Lowe (carer support worker), Tom (carer)":            "Kim Lowe; Tom family",
-		"la psicologa, Ada Riva, l'utente, Leo Dini":              "Ada Riva; Leo Dini",
+		"la psicologa, Ada Riva, l'utente, Leo Dini":              "Ada Riva; Leo Dini; ?la psicologa, l'utente",
 		"Ada Riva, infermiera, Leo Dini, utente, Pia Conti":       "Ada Riva; Leo Dini; Pia Conti",
 		"Ada Riva, gli utenti Leo Dini e Pia Conti":               "Ada Riva; Leo Dini; Pia Conti",
 		"Ada Riva (madre di un utente), Leo Dini (utente)":        "Ada Riva family; Leo Dini user",
@@ -47,27 +47,31 @@ func TestChosenList_GuessesNoSideAndDropsNoOne(t *testing.T) {
 		"utenti: Ada Riva, Leo Dini; operatori: Pia Conti e Lino": "Ada Riva user; Leo Dini user; Lino professional; Pia Conti professional",
 
 		// Everyone is read or reported.
-		"il responsabile del centro, Sig. Fonte, e gli utenti Sig.ra Valle, Sig. Selva": "Fonte; Selva; Valle",
+		"il responsabile del centro, Sig. Fonte, e gli utenti Sig.ra Valle, Sig. Selva": "Fonte; Selva; Valle; ?il responsabile del centro",
 
-		"Ada, Mirto plus Olga Fonte as an observer":         "Ada; Mirto; Olga Fonte guest",
-		"Ada Riva insieme a Leo Dini e alla dott.ssa Conti": "Ada Riva; Conti; Leo Dini",
-		"Ada, Leo e la signora Valle del Comune":            "Ada; Leo; Valle",
-		"Ada Riva / Leo Dini":                               "Ada Riva; Leo Dini",
-		"Ann Reed with Tom from Leeds, also Eve (carer)":    "Ann Reed; Eve family; Tom",
-		"Ann, Tom and two carers":                           "Ann; Tom; ?two carers",
-		"Ada Riva (utente) Leo Dini (infermiere)":           "Ada Riva user; Leo Dini professional",
-		"Ann, Tom, three students, a guest":                 "Ann; Tom; ?three students, a guest",
-		"Ada, una tirocinante, il marito di Ada":            "Ada; ?una tirocinante, il marito di Ada",
-		"Ada, Leo + 2 volontari":                            "Ada; Leo; ?2 volontari",
-		"Ada Riva, Leo Dini. Alle 16 arriva Tea.":           "Ada Riva; Leo Dini; ?Alle 16 arriva Tea.",
-		"Ada per l'associazione Arcobaleno":                 "Ada; ?Ada per l'associazione Arcobaleno",
-		"Ada Riva - Leo Dini":                               "Ada Riva; ?Leo Dini",
-		"Ada Riva, leo dini":                                "Ada Riva; ?leo dini",
-		"Ada Riva, Leo Dini, tranne Pia Conti":              "Ada Riva; Leo Dini; ?tranne Pia Conti",
-		"Ada Riva, Leo non è potuto venire":                 "Ada Riva; ?Leo non è potuto venire",
-		"Ada, Mirto (dalle 17 anche Olga)":                  "Ada; Mirto; ?dalle 17 anche Olga",
+		"Ada, Mirto plus Olga Fonte as an observer":               "Ada; Mirto; Olga Fonte guest",
+		"Ada Riva insieme a Leo Dini e alla dott.ssa Conti":       "Ada Riva; Conti; Leo Dini",
+		"Ada, Leo e la signora Valle del Comune":                  "Ada; Leo; Valle",
+		"Ada Riva / Leo Dini":                                     "Ada Riva; Leo Dini",
+		"Ann Reed with Tom from Leeds, also Eve (carer)":          "Ann Reed; Eve family; Tom",
+		"Ada Riva, la Caposala, il Primario":                      "Ada Riva; ?la Caposala, il Primario",
+		"La Caposala, Ada La Rosa":                                "Ada La Rosa; ?La Caposala",
+		"Ugo Bassi (Leo Dini)":                                    "Ugo Bassi; ?Leo Dini",
+		"26 genitori di cui 2 rappresentanti: Ada Riva, Leo Dini": "Ada Riva family; Leo Dini family; ?26 genitori di cui 2 rappresentanti",
+		"Ann, Tom and two carers":                                 "Ann; Tom; ?two carers",
+		"Ada Riva (utente) Leo Dini (infermiere)":                 "Ada Riva user; Leo Dini professional",
+		"Ann, Tom, three students, a guest":                       "Ann; Tom; ?three students, a guest",
+		"Ada, una tirocinante, il marito di Ada":                  "Ada; ?una tirocinante, il marito di Ada",
+		"Ada, Leo + 2 volontari":                                  "Ada; Leo; ?2 volontari",
+		"Ada Riva, Leo Dini. Alle 16 arriva Tea.":                 "Ada Riva; Leo Dini; ?Alle 16 arriva Tea.",
+		"Ada per l'associazione Arcobaleno":                       "Ada; ?Ada per l'associazione Arcobaleno",
+		"Ada Riva - Leo Dini":                                     "Ada Riva; ?Leo Dini",
+		"Ada Riva, leo dini":                                      "Ada Riva; ?leo dini",
+		"Ada Riva, Leo Dini, tranne Pia Conti":                    "Ada Riva; Leo Dini; ?tranne Pia Conti",
+		"Ada Riva, Leo non è potuto venire":                       "Ada Riva; ?Leo non è potuto venire",
+		"Ada, Mirto (dalle 17 anche Olga)":                        "Ada; Mirto; ?dalle 17 anche Olga",
 	} {
-		if got := formatAttendance(readText(t, "Presenti: "+list)); got != want {
+		if got := formatAttendance(chosenPeople(t, "Presenti: "+list)); got != want {
 			t.Errorf("%q: got %q, want %q", list, got, want)
 		}
 	}
@@ -90,11 +94,11 @@ func TestClosingBracket_EndsAName(t *testing.T) {
 		"Ada Riva (utente) Comune di Lodi, Leo Dini":           "Ada Riva user; Leo Dini",
 		"Robert (Bob) Hale (carer), Ann Reed":                  "Ann Reed; Robert Hale family",
 		"Ada Riva (utente) Leo, Pia Conti":                     "Ada Riva user; Pia Conti; ?Leo",
-		"Ada Riva (utente) Leo Dini Pia Conti Ugo Bassi, Tea":  "?Ada Riva (utente) Leo Dini Pia Conti Ugo Bassi, Tea",
+		"Ada Riva (utente) Leo Dini Pia Conti Ugo Bassi, Tea":  "Ada Riva user; Tea; ?Leo Dini Pia Conti Ugo Bassi",
 		"Ada Riva (utente) Leo Dini - infermiere, Pia Conti":   "Ada Riva user; Leo Dini professional; Pia Conti",
 		"Ada Riva (utente) con Leo Dini (infermiere) Pia Neri": "Ada Riva user; Pia Neri; ?con Leo Dini (infermiere)",
 	} {
-		if got := formatAttendance(readText(t, openingOfMinutes+"Presenti: "+list)); got != want {
+		if got := formatAttendance(chosenPeople(t, "Presenti: "+list)); got != want {
 			t.Errorf("%q: got %q, want %q", list, got, want)
 		}
 	}
@@ -104,12 +108,12 @@ func TestDocument_SuggestsPeopleItDidNotRead(t *testing.T) {
 	t.Parallel()
 
 	for list, want := range map[string]string{
-		"Presenti: Ada Riva e gli utenti del centro":                 "Ada Riva; ?gli utenti del centro",
-		"Presenti: Ada Riva, Leo Dini. Per l'ASL Ugo Bassi":          "Ada Riva; Leo Dini; ?Per l'ASL Ugo Bassi",
-		"Present: Ann Reed, Tom Hale. Staff: Kim, Joe.":              "Ann Reed; Tom Hale; ?Staff: Kim, Joe.",
+		"Presenti: Ada Riva e gli utenti del centro":                 "?Ada Riva e gli utenti del centro",
+		"Presenti: Ada Riva, Leo Dini. Per l'ASL Ugo Bassi":          "?Ada Riva, Leo Dini.; ?Per l'ASL Ugo Bassi",
+		"Present: Ann Reed, Tom Hale. Staff: Kim, Joe.":              "?Ann Reed, Tom Hale.; ?Staff: Kim, Joe.",
 		"Utenti: Ada Riva, Leo Dini\nOperatori: Tea Lodi":            "?Utenti: Ada Riva, Leo Dini; ?Operatori: Tea Lodi",
-		"Hanno partecipato Ada e Mirto, con Olga in collegamento":    "Ada; Mirto; ?con Olga in collegamento",
-		"Present: Ann Reed, Tom Hale\nIn attendance: Eve for item 3": "Ann Reed; Tom Hale; ?Eve for item 3",
+		"Hanno partecipato Ada e Mirto, con Olga in collegamento":    "?Ada e Mirto, con Olga in collegamento",
+		"Present: Ann Reed, Tom Hale\nIn attendance: Eve for item 3": "?Ann Reed, Tom Hale; ?Eve for item 3",
 	} {
 		if got := formatAttendance(readText(t, openingOfMinutes+list)); got != want {
 			t.Errorf("%q: got %q, want %q", list, got, want)
@@ -124,7 +128,7 @@ func TestUnanimity_WithALimitIsDoubted(t *testing.T) {
 		"Approvata quasi all'unanimità.", "Approvato, ma non all'unanimità.", "Carried almost unanimously.",
 		"Approvato all'unanimità dei votanti; Lidia Monte non partecipa al voto.",
 	} {
-		if decision := readText(t, "Decisione: "+sentence).Items[0].Decisions[0]; len(decision.Doubts) == 0 {
+		if decision := chosenDecision(sentence); len(decision.Doubts) == 0 {
 			t.Errorf("%q: got no doubt, want one", sentence)
 		}
 	}

@@ -60,7 +60,7 @@ func TestChosenSentence_SuggestsTheLastWord(t *testing.T) {
 		"Si approva la gita proposta dal direttore.":                                          0,
 		"Sentito il parere del medico, si approva la gita.":                                   0,
 	} {
-		decision := readText(t, "Decisione: "+sentence).Items[0].Decisions[0]
+		decision := chosenDecision(sentence)
 		if decision.SuggestedLastWord != want || (decision.LastWordBecause != "") != (want != 0) {
 			t.Errorf("%q: got %v because of %q, want %v", sentence, decision.SuggestedLastWord, decision.LastWordBecause, want)
 		}
@@ -85,14 +85,8 @@ func TestSuggestions_AreJoinedAndRanked(t *testing.T) {
 		"Dopo la pausa, i membri decidono di comprare una tenda.":                         "[1 likely]",
 		"I familiari concordano di aprire il sabato.":                                     "[1 likely]",
 		"Tutti i presenti approvano la gita.":                                             "[1 likely]",
-		"I membri del comitato decidono di comprare una tenda.":                           "[1 likely]",
-		"I membri del comitato utenti decidono di comprare una tenda.":                    "[1 likely]",
-		"I membri del comitato di partecipazione decidono di comprare una tenda.":         "[1 likely]",
-		"Il comitato utenti decide di comprare una tenda.":                                "[1 likely]",
 		"I componenti della Consulta hanno deciso per la tenda.":                          "[1 likely]",
-		"I membri del consiglio comunale approvano il bilancio.":                          "[1 quiet]",
-		"I consiglieri comunali approvano il bilancio.":                                   "[1 quiet]",
-		"Ada ricorda che il Comune ha approvato il bilancio l'anno scorso.":               "[1 quiet]",
+		"Via libera per i grembiuli nuovi.":                                               "[1 quiet]",
 		"Leo propone una gita al lago.\nFavorevoli 6.\nAda propone di cambiare le sedie.": "[2 likely] [1 quiet]",
 	} {
 		var pieces []int

@@ -164,6 +164,8 @@ func (o *outliner) takeAttendance(firstBlock block) bool {
 		}
 		followsList = true
 		o.addList(labels[i].presence, s, sentence{s.line, labels[i].rest})
+		hasColon := strings.Contains(strings.TrimSuffix(s.text, labels[i].rest), ":")
+		o.sections[len(o.sections)-1].isInSentence = labels[i].rest != "" && !hasColon
 	}
 
 	if last := labels[len(labels)-1]; last.presence != presenceUnstated {
@@ -256,6 +258,9 @@ func (o *outliner) continueList(listLabel label, labelBlock block) {
 			// In both cases, the last line of the list may really be a heading.
 			list.mayEndInHeading = previousEntry.line > 0 && previousEntry.kind != blockBullet &&
 				(bodyTextFollows || isOnlyLine)
+			if !isLabel && mayContinueList(previousEntry, next) {
+				o.belowLists = append(o.belowLists, next.asSentence())
+			}
 			return
 		}
 
@@ -263,6 +268,23 @@ func (o *outliner) continueList(listLabel label, labelBlock block) {
 		previousEntry = next
 		list.sentences = append(list.sentences, sentence{next.line, next.text})
 	}
+}
+
+// mayContinueList reports whether the block below a list may be one of its lines, although it is no list of names.
+func mayContinueList(previous, next block) bool {
+	if next.afterGap || next.kind == blockHeading || next.kind == blockItem || agendaLabelPattern().MatchString(next.text) {
+		return false
+	}
+
+	hasSameMark := previous.line > 0 && next.kind == previous.kind && next.bullet == previous.bullet &&
+		(next.kind == blockBullet || next.number == previous.number+1)
+	if hasSameMark || startsLower(next.text) || strings.HasSuffix(previous.text, ",") {
+		return true
+	}
+
+	isShort := wordCount(next.text) <= maxListLineWords && next.number == 0 && !proseWordPattern().MatchString(next.text)
+	mentionsPeople := constituencyIn(next.text) != "" || jobWords.anyIn(foldedWords(next.text)) || standsForUnnamed(next.text)
+	return isShort && mentionsPeople && !statesResult(next.text) && !placeLabelPattern().MatchString(next.text)
 }
 
 func looksLikeBodyText(b block) bool {

@@ -35,6 +35,11 @@ func findAttendanceHints(blocks []block) (hints []sentence) {
 	linesSinceList := maxListGapLines // reset to 0 by a label or a line of names; starts out of range
 
 	for i, next := range blocks {
+		if isHeadingRow(next.cells) && !hasNameColumn(next.cells) { // a table of topics or decisions begins
+			linesSinceList = maxListGapLines
+			continue
+		}
+
 		hasAttendanceWord := attendanceWordPattern().MatchString(next.text)
 		isDirectlyBelow := linesSinceList == 0 && (!next.afterGap || next.kind == blockBullet)
 		linesSinceList++
@@ -83,7 +88,8 @@ func looksLikeListEntry(b block, isDirectlyBelow bool) bool {
 	}
 
 	continuesList := isDirectlyBelow && isNameList(afterLabel(b.text), allowOneWord)
-	isShortEntry := wordCount(b.text) <= maxListLineWords && (hasName(b.text) || continuesList)
+	isSentence := strings.HasSuffix(b.text, ".") && proseWordPattern().MatchString(b.text)
+	isShortEntry := wordCount(b.text) <= maxListLineWords && !isSentence && (hasName(b.text) || continuesList)
 	isCommaList := b.kind != blockRow && hasCommaList(b.text)
 	return isShortEntry || isCommaList || isMostlyNames(b.text)
 }
@@ -173,7 +179,7 @@ func findDecisionListLines(blocks []block) (entries []sentence) {
 		case linesToSearch > remainingBlocks:
 			heading, remainingBlocks, lastNumber = next, linesToSearch, 0
 			if len(next.cells) > 1 && severalDecisionsPattern().MatchString(next.cells[0]) { // "Decisioni | Si compra la tenda"
-				entries = append(entries, next.asSentence())
+				entries = append(entries, sentence{next.line, joinFilled(next.cells[1:], " ")})
 			}
 		case remainingBlocks > 0 && !pageFooterPattern().MatchString(next.text):
 			remainingBlocks, lastNumber = remainingBlocks-1, cmp.Or(next.number, lastNumber)
@@ -199,7 +205,7 @@ func findInDecisionColumns(blocks []block) (rows []sentence) {
 			isAboutDecisions := func(cell string) bool { return decisionLinesBelow(parseBlock(cell)) > 0 }
 			column = slices.IndexFunc(next.cells, isAboutDecisions)
 		case stringAt(next.cells, column) != "":
-			rows = append(rows, next.asSentence())
+			rows = append(rows, sentence{next.line, next.cells[column]})
 		}
 	}
 	return rows

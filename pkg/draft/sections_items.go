@@ -111,6 +111,7 @@ func (o *outliner) takeHeading(next block) bool {
 
 	if item, rest := o.findListedItem(next); item != noItem && !resolutionStartPattern().MatchString(next.text) {
 		o.kind, o.item = sectionDiscussion, item
+		o.itemByLine[next.line] = item
 		o.addSentencesOf(next.line, rest)
 		return true
 	}
@@ -252,4 +253,5 @@ func (o *outliner) addItem(title sentence, origin itemOrigin) {
 func (o *outliner) beginItem(title sentence, origin itemOrigin) {
 	o.addItem(title, origin)
 	o.kind, o.item = sectionDiscussion, len(o.items)-1
+	o.itemByLine[title.line] = o.item
 }

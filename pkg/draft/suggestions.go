@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -26,7 +25,7 @@ var (
 	anyHourPattern = lazy(`(?i)\b` + clockExpr)
 
 	// attendanceWordPattern matches a word for attending or missing a meeting, such as "present" or "apologies".
-	attendanceWordPattern = lazy(`(?i)\b(?:(?:pre|as)sent[ei]?|presenza d\pL+|presenze|partecipa\pL*|intervenuti|absent` +
+	attendanceWordPattern = lazy(`(?i)\b(?:(?:pre|as)sent[ei]?|presenza d\pL+|presenze|partecipa(?:no|nt[ei]|to|van?o?)?|con la partecipazione|intervenuti|absent` +
 		`|absence|attend\pL+|apologies|regrets|guests?|participants|roll call)\b`)
 )
 
@@ -37,7 +36,9 @@ const (
 
 func (b *draftBuilder) suggest(s sentence) { b.suggestAs(apiv1.Suggestion_SUGGESTION_UNSPECIFIED, s) }
 
-// suggestAs skips a sentence that is empty, or is already in the draft as a decision or a suggestion.
+func (b *draftBuilder) suggestPeopleIn(s sentence) { b.suggestAs(peopleSuggestion, s) }
+
+// suggestAs skips a sentence that is empty, or is already suggested.
 func (b *draftBuilder) suggestAs(kind apiv1.Suggestion, s sentence) {
 	if !b.isHandled[s] && strings.TrimSpace(s.text) != "" {
 		b.isHandled[s] = true
@@ -56,18 +57,21 @@ func hasInformation(text string) bool {
 
 func hasName(text string) bool {
 	startsLikeName := func(words string) bool {
-		return !startsWithNoun(words) && !articles[stringAt(foldedWords(words), 0)]
+		first := stringAt(foldedWords(words), 0)
+		return !nonNameWords[first] && !jobWords[first] && !articles[first]
 	}
 	return titledNamePattern().MatchString(text) || nameWithInitialPattern().MatchString(text) ||
 		slices.ContainsFunc(fullNamePattern().FindAllString(text, -1), startsLikeName)
 }
 
 func (b *draftBuilder) suggestRemainder(doc outline) {
+	hasPeople := b.linesOfSuggestedPeople()
 	for _, part := range doc.sections {
 		for _, s := range part.sentencesWithLabel() {
 			// The title line counts as fully used, unless it has a date and the day of the meeting is still unknown.
 			isUsedAsTitle := int(b.draft.Title.GetLine()) == s.line && (b.draft.Day != nil || firstDayIn(s.text) == "")
-			if !b.isHandled[s] && !isUsedAsTitle && hasInformation(b.withoutKnownValues(s.text)) {
+			isOffered := b.isInPassage[s.line] || hasPeople[s.line]
+			if !isOffered && !isUsedAsTitle && hasInformation(b.withoutKnownValues(s.text)) {
 				b.suggest(s)
 			}
 		}
@@ -76,83 +80,6 @@ func (b *draftBuilder) suggestRemainder(doc outline) {
 	for _, title := range doc.items {
 		if strings.Contains(title.text, unreadable) { // the user has to correct the damaged title
 			b.suggest(title)
-		}
-	}
-}
-
-func (b *draftBuilder) suggestPeople(doc outline) {
-	for _, s := range doc.afterLists {
-		if namesSomeone(b.withoutKnownValues(s.text)) {
-			b.suggestPeopleIn(s)
-		}
-	}
-	if b.isMarkedByUser && len(b.draft.People) > 0 { // readList has suggested the parts that it could not read
-		return
-	}
-
-	// A name that occurs in more than two lines is probably an organisation, not a person.
-	countByName := map[string]int{}
-	for _, s := range doc.attendanceHints {
-		for _, name := range fullNamePattern().FindAllString(b.withoutKnownValues(s.text), -1) {
-			countByName[name]++
-		}
-	}
-
-	suggestedTextByLine := map[int]string{}
-	for _, unused := range b.draft.Unused {
-		if unused.Suggestion == peopleSuggestion {
-			suggestedTextByLine[int(unused.Line)] = unused.Words
-		}
-	}
-
-	for _, s := range doc.attendanceHints {
-		// Leave out text that is already suggested. Otherwise a whole table row would be suggested, and would mix the
-		// people of a "Present" column with those of an "Absent" column.
-		newText := strings.Replace(s.text, suggestedTextByLine[s.line], "", 1)
-		unknownText := fullNamePattern().ReplaceAllStringFunc(b.withoutKnownValues(newText), func(name string) string {
-			if countByName[name] > 2 {
-				return ""
-			}
-			return name
-		})
-		if hasName(unknownText) || hasCommaList(unknownText) || b.listsNamesInAnyForm(afterLabel(unknownText)) {
-			b.suggestAs(peopleSuggestion, s)
-		}
-	}
-
-	b.suggestListGaps(doc.allBlocks)
-}
-
-func (b *draftBuilder) listsNamesInAnyForm(text string) bool {
-	text = strings.ReplaceAll(text, removedWord, "") // the placeholder for names that the draft already has
-	isName := func(p *apiv1.GuessedPerson) bool {
-		word := strings.ToLower(p.Name)
-		return b.lowerCaseWords.isPlainName(p.Name) && !isLabelWord(word) && !presenceMarks[word]
-	}
-	return isNameList(text, allowOneWord) && slices.ContainsFunc(parsePeople(text), isName)
-}
-
-// suggestListGaps suggests each short line that stands directly between two lines of people, so that a list does not
-// lose a person whose name has an unusual form.
-func (b *draftBuilder) suggestListGaps(blocks []block) {
-	hasPeople := map[int]bool{}
-	for _, person := range b.draft.People {
-		hasPeople[int(person.Line)] = true
-	}
-	for _, unused := range b.draft.Unused {
-		hasPeople[int(unused.Line)] = hasPeople[int(unused.Line)] || unused.Suggestion == peopleSuggestion
-	}
-
-	for _, next := range blocks {
-		isGap := !hasPeople[next.line] && hasPeople[next.line-1] && hasPeople[next.line+1]
-		if !isGap || wordCount(next.text) > maxListLineWords {
-			continue
-		}
-
-		isLabel := strings.HasSuffix(next.text, ":") || attendanceWordPattern().MatchString(next.text) ||
-			peopleLabelPattern().MatchString(next.text)
-		if !isLabel && strings.ContainsFunc(b.withoutKnownValues(next.text), unicode.IsUpper) {
-			b.suggestAs(peopleSuggestion, next.asSentence())
 		}
 	}
 }

@@ -55,7 +55,7 @@ func TestSuggestions_CoverThePeopleWhoAreNotFilledIn(t *testing.T) {
 	for _, text := range []string{
 		"---\nattendees:\n  - Ann Reed <\n  - Tom Hale <\n---\nThe fair went well.",
 		"Minutes\n\nTrustees\n- Ann van der Berg <\n- Tom <\n\nThe fair went well.",
-		"Minutes\n\nPresent: Ann Reed, Tom Hale\n\nObservers: Eve, Joe <",
+		"Minutes\n\nPresent: Ann Reed, Tom Hale <\n\nObservers: Eve, Joe <",
 		"Minutes\n\nRoll call\n- Ann Reed <\n- eve Moss <\n- Tom Hale <",
 		"Minutes\n\nPresent\nAnn Reed, Tom Hale and <\nP Moss\tClerk J H Cole <",
 		"Minutes\n\nPresent: Cllr A Reed, Cllr I Hale <",

@@ -69,6 +69,7 @@ func readSheet(cells [][]string, day string) *apiv1.ReadDocumentResponse {
 		for _, list := range lists {
 			b.readList(list)
 		}
+		b.withdrawPartialAttendance(outline{})
 		b.suggestRemainder(outline{sections: lists})
 		return b.draft
 	}
@@ -77,7 +78,22 @@ func readSheet(cells [][]string, day string) *apiv1.ReadDocumentResponse {
 	b.draft.Items = b.readTable(&section{
 		rows: rows[tableStart:], presence: statedPresence, hasAttendanceWord: hasAttendanceWord,
 	}, day)
+	for _, parts := range b.voteParts {
+		b.offerPassages(outline{}, parts)
+	}
 	return b.draft
+}
+
+// listsDecisions reports whether a sheet has a column of topics or a decision in words, and no column of names. It is
+// then read like a table in a text.
+func listsDecisions(rows [][]string) bool {
+	statesDecision := func(cell string) bool {
+		return topicHeadingPattern().MatchString(cell) || (hasSeveralWords(cell) && statesResult(cell))
+	}
+	hasDecision := func(row []string) bool { return slices.ContainsFunc(row, statesDecision) }
+
+	firstRows := rows[:min(len(rows), maxOpeningSentences)]
+	return !slices.ContainsFunc(rows, hasNameColumn) && slices.ContainsFunc(firstRows, hasDecision)
 }
 
 // findHeadingRow returns the index of the row with the column headings, or -1. It prefers a row with a heading such as

@@ -24,7 +24,8 @@ func TestTable_FillsInOnlyCertainPeople(t *testing.T) {
 		{"unknown marks", "Partecipante\tMorning\nAnn Reed\tx\nTom Hale\t\nEve Lund\tq\nIan Moss\tx\nJoy Ford\tx", ""},
 		{"a note", "Partecipante\tNotes\nAnn Reed\t\nTom Hale\tabroad\nEve Lund\tin hospital\nIan Moss\tat sea", ""},
 		{"a remark for a signature", "Name\tSignature\nAnn Reed\tA. Reed\nTom Hale\tabroad", ""},
-		{"a vote of a suggested row", "Name\tBuy a tent?\nAnn Reed\tfor\nthe two others\tagainst", ""},
+		{"a vote of a suggested row", "Name\tBuy a tent?\nAnn Reed\tfor\nthe two others\tagainst",
+			"?  > Buy a tent? Votazione [counted] unspecified\n"},
 	} {
 		parsed := readText(t, c.text)
 		if got := formatDraft(parsed); got != c.want {

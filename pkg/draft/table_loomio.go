@@ -41,10 +41,11 @@ func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 	}
 
 	votesRow := slices.IndexFunc(rows, func(row []string) bool { return strings.EqualFold(stringAt(row, 0), "votes") })
-	headingRow := votesRow + 1
+	headingRow, lacksVoter := votesRow+1, false
 	for i := headingRow + 1; votesRow >= 0 && i < len(rows); i++ {
 		name, choices := parseLoomioVote(rows[headingRow], rows[i])
 		if name == "" {
+			lacksVoter = lacksVoter || len(choices) > 0
 			continue
 		}
 
@@ -55,6 +56,10 @@ func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 		draft.People = append(draft.People, &apiv1.GuessedPerson{Name: name, Line: uint32(i + 1)})
 	}
 
+	if lacksVoter { // the other ballots would give wrong totals
+		decision.How = apiv1.HowDecided_HOW_DECIDED_COUNTED
+		decision.Ballots = nil
+	}
 	if result := details["outcome statement"]; result != "" && len(decision.Ballots) == 0 {
 		decision.Words += ": " + result
 	}

@@ -18,16 +18,21 @@ func (t *tableReader) readPeople() []int {
 
 	personByRow, listStart := slices.Repeat([]int{-1}, len(people)), len(t.draft.People)
 	for row, person := range people {
-		switch {
-		case person == nil:
-		case !isUnderstood:
-			t.suggestPeopleIn(t.asOffer(person, row))
-		default:
-			personByRow[row] = t.roster.add(person, listStart)
-			t.suggestNotes(row)
-			if t.draft.People[personByRow[row]].Absent != person.Absent { // an earlier list says the opposite
-				t.suggestInRow(row, t.bodyRow(row).text)
-			}
+		if person == nil {
+			continue
+		}
+
+		offer := offerOfPeople(t.asEntry(person, row), listedAs(person))
+		if !isUnderstood {
+			t.draft.Unused = append(t.draft.Unused, offer)
+			continue
+		}
+
+		personByRow[row] = t.roster.add(person, listStart)
+		t.filledEntries = append(t.filledEntries, offer)
+		t.suggestNotes(row)
+		if t.draft.People[personByRow[row]].Absent != person.Absent { // an earlier table says the opposite
+			t.hasUnreadPeople = true
 		}
 	}
 
@@ -80,31 +85,31 @@ func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, isUnderstood b
 	return people, isUnderstood
 }
 
-// asOffer words a row of a sheet as an entry of an attendance list: "Carla Neri (Familiare, no, assente)". An accepted
-// offer is read without the headings, so a "no" or an empty cell alone would record the person as present.
-func (t *tableReader) asOffer(person *apiv1.GuessedPerson, row int) sentence {
-	offer := t.bodyRow(row).asSentence()
-	if t.isRunningText || !t.hasClearNames || person.Name == "" {
-		return offer
+// asEntry words a row as an entry of an attendance list: "Carla Neri (Familiare)".
+func (t *tableReader) asEntry(person *apiv1.GuessedPerson, row int) sentence {
+	entry := t.bodyRow(row).asSentence()
+	if !t.hasClearNames || person.Name == "" {
+		return entry
 	}
 
 	var names, details []string
 	for _, c := range t.columns {
-		if c.kind == columnName {
+		isAttendance := c.kind == columnPresent || c.kind == columnAbsent
+		switch {
+		case c.kind == columnName:
 			names = append(names, c.cells[row])
-		} else if !c.isOtherDay && !rowNumberHeadingPattern().MatchString(c.heading) {
+		case c.isOtherDay, c.kind == columnProxyHolder, rowNumberHeadingPattern().MatchString(c.heading):
+		case isAttendance && (c.marks[row] != markUnclear || c.isSignedBy(person, row)): // the offer's label says that
+		default:
 			details = append(details, c.cells[row])
 		}
 	}
-	if person.Absent && !slices.ContainsFunc(details, absentWordPattern().MatchString) {
-		details = append(details, "assente")
-	}
 
-	offer.text = joinFilled(names, " ")
+	entry.text = joinFilled(names, " ")
 	if countFilled(details) > 0 {
-		offer.text += " (" + joinFilled(details, ", ") + ")"
+		entry.text += " (" + joinFilled(details, ", ") + ")"
 	}
-	return offer
+	return entry
 }
 
 // suggestNotes shows the user the cells of a row that the draft has no place for.

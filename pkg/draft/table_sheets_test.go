@@ -77,9 +77,9 @@ func TestSheet_AcceptedOfferKeepsTheAbsence(t *testing.T) {
 
 	parsed := readCSV(t, "Nome;Cognome;Presente\nAda;Riva;SI'\nCarla;Neri;no\nPia;Conti;\nDario;Lupi;forse")
 	got := map[string]bool{}
-	for _, words := range offeredWords(parsed, apiv1.Suggestion_SUGGESTION_PEOPLE) {
-		for _, person := range readText(t, "Presenti: "+words).People { // as the web client sends an accepted offer
-			got[person.Name] = person.Absent
+	for _, offer := range parsed.Unused {
+		for _, person := range chosenPeople(t, offer.Words).People {
+			got[person.Name] = offer.ListedAs == apiv1.ListedAs_LISTED_AS_ABSENT
 		}
 	}
 
@@ -97,8 +97,8 @@ func TestSheet_UnclearVoteOffersTheDecision(t *testing.T) {
 		"Nome;Presente;Favorevole;Contrario\nAda Riva;x;x;\nCarla Neri;x;forse;",
 	} {
 		parsed := readCSV(t, table)
-		offers := offeredWords(parsed, apiv1.Suggestion_SUGGESTION_DECISION)
-		if len(parsed.People) != 2 || len(parsed.Items) > 0 || len(offers) != 1 || len(parsed.Unused) != 1 {
+		offers := offersIn(parsed)
+		if len(parsed.People) != 2 || len(parsed.Items) > 0 || len(offers) != 1 || take(offers[0], parsed).Ballots != nil {
 			t.Errorf("%q: got %v, want two people and only the decision offered", table, parsed)
 		}
 	}

@@ -92,14 +92,15 @@ func (t *tableReader) voteColumns() (votes []*column) {
 	return votes
 }
 
-// readVotes returns an agenda item with a decision for each column of votes. personByRow has each row's index in
-// draft.People, or -1.
+// readVotes returns an agenda item with a decision for each column of votes in a spreadsheet. The votes in a text, and
+// those that are not all clear, are only offered. personByRow has each row's index in draft.People, or -1.
 func (t *tableReader) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
 	for _, c := range t.votes {
-		ballots, isComplete := c.ballots(personByRow)
-		if !isComplete {
-			t.suggestDecision(sentence{t.headingLine(), c.heading})
-		} else if len(ballots) > 0 { // a column without any vote has other content
+		switch ballots, isComplete := c.ballots(personByRow); {
+		case isComplete && len(ballots) == 0: // a column without any vote has other content
+		case !isComplete, t.isRunningText:
+			t.voteParts[t.headingLine()] = append(t.voteParts[t.headingLine()], t.partsOfVote(c)...)
+		default:
 			decision := &apiv1.GuessedDecision{
 				Words: c.heading, Line: uint32(t.headingLine()), How: apiv1.HowDecided_HOW_DECIDED_NAMED, Ballots: ballots,
 			}
@@ -110,6 +111,47 @@ func (t *tableReader) readVotes(personByRow []int) (items []*apiv1.GuessedItem) 
 	}
 
 	return items
+}
+
+// partsOfVote words a column of votes as minutes would: the question, and then who voted how.
+func (t *tableReader) partsOfVote(c *column) []textPart {
+	row := t.rows[t.headingRow]
+	question := textPart{sentence: sentence{row.line, c.heading}, block: row, strength: clearSign}
+	ballots := textPart{sentence: sentence{row.line, t.wordBallots(c)}, block: row, strength: clearSign, isBallots: true}
+
+	if len(t.votes) == 1 && !mentionsTopic(newPhrase(strings.ToLower(c.heading))) { // such as "Voto"
+		return []textPart{ballots}
+	}
+	ballots.continues = true
+	return []textPart{question, ballots}
+}
+
+// wordBallots says only that people voted if a vote or its voter is unclear, because the others would give wrong totals.
+func (t *tableReader) wordBallots(c *column) string {
+	labels := []string{0: "Votazione", choiceFor: "Favorevoli", choiceAgainst: "Contrari", choiceAbstain: "Astenuti"}
+	if t.isEnglish {
+		labels = []string{0: "Votes", choiceFor: "In favour", choiceAgainst: "Against", choiceAbstain: "Abstained"}
+	}
+
+	voters := make([][]string, len(labels))
+	for row := range c.cells {
+		name := parseName(t.readPerson(row).Name)
+		choice, isVote := c.vote(row)
+		if (isVote && name == "") || (c.isUnclearVote(row) && name != "" && !totalRowPattern().MatchString(name)) {
+			return labels[0]
+		}
+		if isVote {
+			voters[choice] = append(voters[choice], name)
+		}
+	}
+
+	var lists []string
+	for choice, names := range voters {
+		if names != nil {
+			lists = append(lists, labels[choice]+": "+strings.Join(names, ", "))
+		}
+	}
+	return strings.Join(lists, "; ")
 }
 
 // ballots returns the ballots of a column of votes. isComplete is false if a vote is unclear or its voter is not in the

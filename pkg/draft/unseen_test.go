@@ -7,7 +7,7 @@ import (
 )
 
 // These invented documents have the forms that departments, schools and associations use. The expected drafts are
-// model-labelled, and omit what the reader only suggests.
+// model-labelled, and omit the people and the unlikely passages that the reader suggests.
 func TestRead_UnseenForms(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -40,8 +40,8 @@ from: 15:10
 - Aldo Testa
 - Pino Verri, away
 * Orari della sala prove
-  > Messa ai voti, la proposta è accolta con 3 voti a favore e 1 contrario. [counted 3-1-0] adopted
 * Varie ed eventuali
+? Orari della sala prove > Messa ai voti, la proposta è accolta con 3 voti a favore e 1 contrario. [counted 3-1-0] adopted
 `},
 		{"a rejected motion", "b.txt", []byte(`Verbale assemblea soci 7 maggio 2024
 Presenti: Lia Conte, Remo Dini, Sara Elmi
@@ -53,8 +53,7 @@ day: 2024-05-07
 - Lia Conte
 - Remo Dini
 - Sara Elmi
-* Aumento della quota
-  > La proposta di aumentare la quota a 30 euro non passa: 1 favorevole, 2 contrari. [counted 1-2-0] rejected
+? Aumento della quota > La proposta di aumentare la quota a 30 euro non passa: 1 favorevole, 2 contrari. [counted 1-2-0] rejected
 `},
 		{"an English committee", "c.txt", []byte(`PATIENT AND CARER FORUM
 Minutes of the meeting held on Tuesday 14 January 2025 at 2.00pm
@@ -70,8 +69,7 @@ from: 14:00
 - Omar Khan, family
 - Lily Shaw
 - Peter Moss, away
-* Opening hours
-  > It was resolved to open on Saturdays. (For: 2, Against: 0, Abstentions: 1) [counted 2-0-1] adopted
+? Opening hours > It was resolved to open on Saturdays. (For: 2, Against: 0, Abstentions: 1) [counted 2-0-1] adopted
 `},
 		{"initials of a class council", "d.txt", []byte(`Riunione dei rappresentanti 10/10/2024
 Presenti: G. Riva 1A, S. Motta 2B, L. Sala 3C
@@ -116,8 +114,7 @@ La proposta ottiene 1 voto favorevole e 1 contrario; si rinvia alla prossima riu
 `), `day: 2024-04-04
 - Ada Riva
 - Bruno Sasso
-* Gita
-  > La proposta ottiene 1 voto favorevole e 1 contrario; si rinvia alla prossima riunione. [counted 1-1-0] no_decision
+? Gita > La proposta ottiene 1 voto favorevole e 1 contrario; si rinvia alla prossima riunione. [counted 1-1-0] no_decision
 `},
 		{"second call in words", "i.txt", []byte(`ASSEMBLEA ORDINARIA
 L'assemblea, andata deserta in prima convocazione, si riunisce in seconda convocazione oggi 20 marzo 2024 alle ore 21.
@@ -127,8 +124,7 @@ Si approva all'unanimità il bilancio.
 day: 2024-03-20
 from: 21:00
 present: 12
-* Si approva all'unanimità il bilancio
-  > Si approva all'unanimità il bilancio. [agreed] adopted
+?  > Si approva all'unanimità il bilancio. [agreed] adopted
 `},
 		{"merged side in OpenDocument", "j.ods",
 			ods(
@@ -157,8 +153,7 @@ from: 10:30
 - Ada Riva, user
 - Bruno Sasso
 - Carla Neri
-* Uscita al mare
-  > Il Consiglio approva a maggioranza: favorevoli 2, contrario Bruno Sasso. [counted 2-1-0] adopted
+? Uscita al mare > Uscita al mare. Il Consiglio approva a maggioranza: favorevoli 2, contrario Bruno Sasso. [counted 2-1-0] adopted
 `},
 		{"a school form", "m.xlsx",
 			xlsx(t, nil, []string{
@@ -192,10 +187,8 @@ until: 19:00
 - Bruno Sasso, user
 - Dora Pini, family
 - Carlo Neri, professional
-* Si approva il calendario 2025 all'unanimità
-  > Si approva il calendario 2025 all'unanimità. [agreed] adopted
-* La richiesta del pulmino è respinta (1 favorevole, 3 contrari)
-  > La richiesta del pulmino è respinta (1 favorevole, 3 contrari). [counted 1-3-0] rejected
+?  > Si approva il calendario 2025 all'unanimità. [agreed] adopted
+?  > La richiesta del pulmino è respinta (1 favorevole, 3 contrari). [counted 1-3-0] rejected
 `},
 		{"a vote by roll call", "p.txt", []byte(`Verbale 8 agosto 2024
 Presenti: Ada Riva, Bruno Sasso, Carlo Neri
@@ -206,8 +199,7 @@ Votano a favore: Ada Riva, Carlo Neri. Vota contro: Bruno Sasso. Il regolamento 
 - Ada Riva
 - Bruno Sasso
 - Carlo Neri
-* Regolamento
-  > Votano a favore: Ada Riva, Carlo Neri. Vota contro: Bruno Sasso. Il regolamento è approvato. [named Ada:+ Bruno:- Carlo:+] adopted
+? Regolamento > Regolamento. Votano a favore: Ada Riva, Carlo Neri. Vota contro: Bruno Sasso. Il regolamento è approvato. [named Ada:+ Bruno:- Carlo:+] adopted
 `},
 		{"signatures and proxies", "q.ods",
 			ods(t, openTable("Soci", "Socio | Firma | Delegato", "Ada Riva | Ada Riva | ", "Bruno Sasso | | Ada Riva", "Carlo Neri | | ")), `- Ada Riva
@@ -232,10 +224,6 @@ Votano a favore: Ada Riva, Carlo Neri. Vota contro: Bruno Sasso. Il regolamento 
 				"VERBALE DI ASSEMBLEA\nIl giorno 11.11.2024 si riuniscono i signori RIVA ADA, SASSO BRUNO e NERI CARLO.\nASSENTI: PINI DORA\n",
 			), `title: VERBALE DI ASSEMBLEA
 day: 2024-11-11
-- Riva Ada
-- Sasso Bruno
-- Neri Carlo
-- Pini Dora, away
 `},
 		{"head count only", "a.txt", []byte(`Verbale n. 7/2024
 Il giorno 30 settembre 2024, alle ore 16:00, presso la Biblioteca civica, si è tenuta la riunione del Gruppo di auto mutuo aiuto.
@@ -252,8 +240,8 @@ from: 16:00
 place: la Biblioteca civica
 present: 9
 * Nuovo orario
-  > Si propone di anticipare alle 17. Votazione: 8 sì, 1 no. Approvato. [counted 8-1-0] adopted
 * Cassa comune
+? Nuovo orario > Si propone di anticipare alle 17. Votazione: 8 sì, 1 no. Approvato. [counted 8-1-0] adopted
 `},
 		{"letters for votes", "b.csv",
 			[]byte(
@@ -280,8 +268,9 @@ day: 2024-02-09
 - Bob Jones
 - Carol White, professional
 * Garden
-  > Motion to reopen the garden. 2 in favour, 1 against. Motion carried. [counted 2-1-0] adopted
 * Menu
+? Garden > Motion to reopen the garden. 2 in favour, 1 against. Motion carried. [counted 2-1-0] adopted
+? Menu > The council voted 3-0 to keep the menu. [counted] unspecified
 `},
 		{"signatures beside absences", "d.docx",
 			docx(t, wordTable("Cognome e nome | Presente (firma) | Assente giustificato", "Riva Ada | Ada Riva | ", "Sasso Bruno | | X", "Neri Carlo | Neri | ")), `- Riva Ada
@@ -303,8 +292,9 @@ day: 2024-10-02
 - Carlo Neri
 - Dora Pini
 * Elezione del portavoce
-  > È eletta Ada Riva. [unspecified] adopted
 * Spese
+? Elezione del portavoce > Ada Riva 3 voti, Bruno Sasso 1 voto. È eletta Ada Riva. [counted] adopted
+? Spese > L'assemblea non raggiunge un accordo e rinvia la decisione. [unspecified] no_decision
 `},
 		{"a register by month", "f.xlsx",
 			xlsx(t, nil, []string{"Nome | gen | feb | mar", "Ada Riva | 1 | 1 | 0", "Bruno Sasso | 0 | 1 | 1"}),
@@ -315,11 +305,7 @@ day: 2024-10-02
 C'erano Ada, Bruno e Carla.
 Abbiamo deciso tutti insieme di fare la gita a marzo.
 `), `day: 2025-01-15
-- Ada
-- Bruno
-- Carla
-* Abbiamo deciso tutti insieme di fare la gita a marzo
-  > Abbiamo deciso tutti insieme di fare la gita a marzo. [agreed] adopted
+?  > Abbiamo deciso tutti insieme di fare la gita a marzo. [agreed] adopted
 `},
 		{"votes against by name", "h.txt", []byte(`Verbale del 6 giugno 2024
 Presenti: Ada Riva, Bruno Sasso, Carlo Neri
@@ -333,9 +319,9 @@ Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Br
 - Bruno Sasso
 - Carlo Neri
 * Bilancio
-  > Il bilancio è approvato con il voto contrario di Carlo Neri. [unspecified] adopted
 * Sede
-  > Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Bruno Sasso che si astiene. [agreed] unspecified
+? Bilancio > Il bilancio è approvato con il voto contrario di Carlo Neri. [counted] adopted
+? Sede > Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Bruno Sasso che si astiene. [agreed] unspecified
 `},
 		{"a table of decisions", "a.docx",
 			docx(
@@ -349,7 +335,9 @@ Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Br
 - Bruno Sasso
 - Carlo Neri
 * Orari
-  > Aprire il sabato: Approvato (2 a favore, 1 contrario) [counted 2-1-0] adopted
+* Menù
+? Orari > Aprire il sabato. Approvato (2 a favore, 1 contrario) [counted 2-1-0] adopted
+? Menù > Cambiare fornitore. Respinto [unspecified] rejected
 `},
 		{"quorum missing", "b.txt", []byte(`Assemblea dei soci del 3 marzo 2025
 Presenti 8 soci su 40. Manca il numero legale: l'assemblea non può deliberare.
@@ -367,8 +355,7 @@ from: 15:00
 - Ada Riva
 - Bruno Sasso
 - Carlo Neri
-* Gita
-  > Approvata da tutti. [agreed] adopted
+? Gita > Gita. Approvata da tutti. [agreed] adopted
 `},
 		{"votes in a Word table", "d.docx",
 			docx(
@@ -380,8 +367,7 @@ from: 15:00
 			), `- Ada Riva, user
 - Bruno Sasso, family
 - Carlo Neri, professional
-* Sì / No / Ast.
-  > Sì / No / Ast. [named Ada:+ Bruno:- Carlo:0] unspecified
+?  > Favorevoli: Ada Riva; Contrari: Bruno Sasso; Astenuti: Carlo Neri [named Ada:+ Bruno:- Carlo:0] unspecified
 `},
 		{"an amended motion", "e.txt", []byte(`Verbale 20 giugno 2025
 Presenti: Ada Riva, Bruno Sasso, Carlo Neri
@@ -392,9 +378,8 @@ L'emendamento di Sasso è respinto: 1 favorevole, 2 contrari. Il regolamento è 
 - Ada Riva
 - Bruno Sasso
 - Carlo Neri
-* Regolamento
-  > L'emendamento di Sasso è respinto: 1 favorevole, 2 contrari. [counted 1-2-0] rejected
-  > Il regolamento è poi approvato con 3 voti a favore. [counted] adopted
+? Regolamento > Regolamento. L'emendamento di Sasso è respinto: 1 favorevole, 2 contrari. [counted 1-2-0] rejected
+? Regolamento > Il regolamento è poi approvato con 3 voti a favore. [counted] adopted
 `},
 		{"a vote with words for numbers", "f.txt", []byte(`Riunione 7 luglio 2025
 Presenti: sei persone
@@ -403,8 +388,7 @@ Presenti: sei persone
 Quattro favorevoli, due astenuti, nessun contrario: si dipinge di giallo.
 `), `day: 2025-07-07
 present: 6
-* Colore della sala
-  > Quattro favorevoli, due astenuti, nessun contrario: si dipinge di giallo. [counted 4-0-2] unspecified
+? Colore della sala > Quattro favorevoli, due astenuti, nessun contrario: si dipinge di giallo. [counted 4-0-2] unspecified
 `},
 		{"a workbook with comments", "g.xlsx",
 			xlsx(t, nil, []string{
@@ -418,7 +402,7 @@ present: 6
 ecco il riassunto di ieri (martedì 4 novembre 2025): eravamo in cinque, Ada, Bruno, Carlo, Dora ed Elio.
 Abbiamo approvato il volantino, con Carlo contrario.
 Prossima volta il 2 dicembre.
-`), ""}, // it has no title and no list, and "we" need not be a meeting
+`), "?  > Abbiamo approvato il volantino, con Carlo contrario. [counted] adopted\n"},
 	} {
 		d, err := draft.Read(c.name, c.data)
 		if err != nil {

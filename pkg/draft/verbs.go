@@ -1,13 +1,12 @@
 package draft
 
 import (
-	"slices"
 	"strings"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file lists the words of decisions. statements.go checks that the subject of such a verb is the meeting.
+// This file lists the words of decisions.
 
 const (
 	adopted   = eventv1.Outcome_OUTCOME_ADOPTED
@@ -90,64 +89,22 @@ var verbs = func() map[string]verb {
 	return all
 }()
 
-// auxiliary is a set of flags for the voice and tense that the auxiliary verbs of a clause express.
-type auxiliary int
-
-const (
-	auxPassive      auxiliary = 1 << iota
-	auxPast                   // an auxiliary verb of the past tense: "has", "was"
-	auxHypothetical           // rules out a decision in this meeting: "will", "could", "must", "had"
-)
-
-// auxiliaries maps each auxiliary verb to its flags.
-var auxiliaries = func() map[string]auxiliary {
-	all := map[string]auxiliary{}
-	for kind, words := range map[auxiliary]string{
-		auxPassive:           "è sono viene vengono risulta risultano is are",
-		auxPassive | auxPast: "stato stata stati state was were been",
-		auxPast:              "ha hanno abbiamo has have did",
-		auxHypothetical: "sarà saranno verrà verranno sarebbe sia siano venga vengano fosse era erano aveva avevano fu " +
-			"essere va vanno può deve be being had will would should could may must",
-	} {
-		for _, word := range strings.Fields(words) {
-			all[word] = kind
-		}
-	}
-	return all
-}()
-
-// isGroupNoun reports whether a word names a group that can decide. Pronouns such as "we" and "tutti" do not count.
-func isGroupNoun(word string) bool {
-	return groupNouns[word] && !slices.Contains([]string{"we", "all", "everyone", "tutti"}, word)
-}
-
 var (
+	auxiliaries = newWordSet("è sono viene vengono risulta risultano stato stata stati state ha hanno abbiamo sarà saranno",
+		"verrà verranno sarebbe sia siano venga vengano fosse era erano aveva avevano fu essere va vanno può deve",
+		"is are was were been has have did be being had will would should could may must")
+
 	// verbModifiers are adverbs, negations and pronouns that can stand before a verb: "the board then duly approved".
 	verbModifiers = newWordSet("si non not lo la li le ne quindi dunque pertanto poi infine inoltre così anche",
 		"all unanimità unanimemente unanime unanimously then therefore also further duly")
 
-	// attendeeNouns, such as "we" and "members", always refer to the people in this meeting.
-	attendeeNouns = newWordSet(
-		"assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all")
 	// groupNouns name a group that can decide.
-	groupNouns = newWordSet("assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all",
-		"consiglio direttivo comitato consulta conferenza collegio commissione giunta tavolo coordinamento cda",
-		"équipe equipe",
-		"board committee council forum panel")
+	groupNouns = newWordSet("assemblea gruppo presenti partecipanti soci consiglio direttivo comitato consulta conferenza",
+		"collegio commissione giunta tavolo coordinamento cda équipe equipe",
+		"team meeting group members board committee council forum panel")
 
 	proposalNouns = newWordSet("proposta proposte mozione emendamento verbale punto",
-		"motion proposal amendment resolution minutes it")
-
-	conditionWords = newWordSet("se qualora purché affinché finché if unless whether until once")
-	// subclauseWords start a subordinate clause, such as "which" and "because".
-	subclauseWords = newWordSet("che cui quale quali quando perché come dove that which who when where because as")
-	negativeWords  = newWordSet("non not no né mai nessuno nessuna nessun never nobody none nil neither quasi almost")
-	agentWords     = newWordSet("da dal dallo dalla dall dai dagli dalle by") // as in "approved by"
-	// pastTimeWords place an event before the meeting, such as "already" and "ago".
-	pastTimeWords = newWordSet("scorso scorsa scorsi precedente precedenza già ieri fa last previous previously",
-		"already earlier ago")
-	// futureTimeWords name the time to which a matter is postponed, such as "next" or the Italian "data" (date).
-	futureTimeWords = newWordSet("prossimo prossima prossime successivo successiva data next")
+		"motion proposal amendment resolution minutes")
 
 	decisionLabels = newWordSet("decisione deciso decision resolved resolution agreed")
 )

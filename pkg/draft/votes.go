@@ -1,7 +1,7 @@
 package draft
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -35,6 +35,10 @@ type votes struct {
 	unclear bool
 }
 
+func newVotes() votes {
+	return votes{counts: map[eventv1.Choice]uint64{}, votersByChoice: map[eventv1.Choice][]int{}}
+}
+
 func (v votes) isEmpty() bool { return len(v.counts) == 0 && len(v.votersByChoice) == 0 && !v.unclear }
 
 func (v votes) mentions(choice eventv1.Choice) bool {
@@ -42,10 +46,14 @@ func (v votes) mentions(choice eventv1.Choice) bool {
 	return counted || len(v.votersByChoice[choice]) > 0
 }
 
+// overlaps reports whether both have a total for the same choice.
 func (v votes) overlaps(other votes) bool {
-	return slices.ContainsFunc([]eventv1.Choice{choiceFor, choiceAgainst, choiceAbstain}, func(c eventv1.Choice) bool {
-		return v.mentions(c) && other.mentions(c)
-	})
+	for choice := range other.counts {
+		if v.mentions(choice) {
+			return true
+		}
+	}
+	return false
 }
 
 // isVote reports whether v has the votes in favour, and also the votes against or the abstentions. A sentence with only
@@ -54,10 +62,32 @@ func (v votes) isVote() bool {
 	return v.mentions(choiceFor) && (v.mentions(choiceAgainst) || v.mentions(choiceAbstain))
 }
 
+// merge sets v.unclear if the two give one choice different totals, as two votes in one passage do.
 func (v *votes) merge(other votes) {
-	maps.Copy(v.counts, other.counts)
-	maps.Copy(v.votersByChoice, other.votersByChoice)
+	for choice, count := range other.counts {
+		if earlier, ok := v.counts[choice]; ok && earlier != count {
+			v.unclear = true
+		}
+		v.counts[choice] = count
+	}
+
+	for choice, people := range other.votersByChoice {
+		v.votersByChoice[choice] = append(v.votersByChoice[choice], people...)
+	}
 	v.unclear = v.unclear || other.unclear
+}
+
+func (v votes) ballots() (ballots []*apiv1.GuessedBallot) {
+	for choice, people := range v.votersByChoice {
+		for _, person := range people {
+			ballots = append(ballots, &apiv1.GuessedBallot{Person: uint32(person), Choice: choice})
+		}
+	}
+
+	slices.SortFunc(ballots, func(a, b *apiv1.GuessedBallot) int {
+		return cmp.Or(cmp.Compare(a.Person, b.Person), cmp.Compare(a.Choice, b.Choice))
+	})
+	return ballots
 }
 
 // tally returns the totals, or nil if the votes for or against are unknown. A missing total counts as 0 only if the
@@ -105,8 +135,11 @@ type choiceWord struct {
 
 func parseTotals(p phrase) votes { return parseVotes(p, nil) }
 
+// mentionsVotes reports whether a text has totals, or names people after a word such as "contrari".
+func mentionsVotes(p phrase) bool { return !parseVotes(p, &roster{}).isEmpty() }
+
 func parseVotes(p phrase, people *roster) votes {
-	found := votes{counts: map[eventv1.Choice]uint64{}, votersByChoice: map[eventv1.Choice][]int{}}
+	found := newVotes()
 	choiceWords := findChoiceWords(p)
 
 	// Try totals like "carried 5-2". In "9 voti contro 4" (9 votes to 4), "contro" only separates the numbers.
@@ -349,7 +382,7 @@ func mentionsTopic(p phrase) bool {
 		_, isVerb := verbs[word]
 		isChoice := forWords[word] || againstWords[word] || abstainWords[word] || word == "ast"
 		isVoterName := mayListVoters && i > 0 && startsUpper(p.textFrom(i))
-		isFunctionWord := voteFillers[word] || verbModifiers[word] || auxiliaries[word] != 0
+		isFunctionWord := voteFillers[word] || verbModifiers[word] || auxiliaries[word]
 		isGenericNoun := proposalNouns[word] || groupNouns[word]
 		isShort := len(word) <= 2 // initials, or the mark of a list such as "ii"
 

@@ -25,6 +25,71 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// ListedAs is what the label of a list says about its people.
+type ListedAs int32
+
+const (
+	// The people stand under no label that Tavolo knows.
+	ListedAs_LISTED_AS_UNSPECIFIED ListedAs = 0
+	// They attended.
+	ListedAs_LISTED_AS_PRESENT ListedAs = 1
+	// They were absent.
+	ListedAs_LISTED_AS_ABSENT ListedAs = 2
+	// They were absent, and sent apologies.
+	ListedAs_LISTED_AS_EXCUSED ListedAs = 3
+	// They were absent, and another person voted for them.
+	ListedAs_LISTED_AS_PROXY ListedAs = 4
+	// They attended without a vote.
+	ListedAs_LISTED_AS_GUESTS ListedAs = 5
+)
+
+// Enum value maps for ListedAs.
+var (
+	ListedAs_name = map[int32]string{
+		0: "LISTED_AS_UNSPECIFIED",
+		1: "LISTED_AS_PRESENT",
+		2: "LISTED_AS_ABSENT",
+		3: "LISTED_AS_EXCUSED",
+		4: "LISTED_AS_PROXY",
+		5: "LISTED_AS_GUESTS",
+	}
+	ListedAs_value = map[string]int32{
+		"LISTED_AS_UNSPECIFIED": 0,
+		"LISTED_AS_PRESENT":     1,
+		"LISTED_AS_ABSENT":      2,
+		"LISTED_AS_EXCUSED":     3,
+		"LISTED_AS_PROXY":       4,
+		"LISTED_AS_GUESTS":      5,
+	}
+)
+
+func (x ListedAs) Enum() *ListedAs {
+	p := new(ListedAs)
+	*p = x
+	return p
+}
+
+func (x ListedAs) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ListedAs) Descriptor() protoreflect.EnumDescriptor {
+	return file_tavolo_api_v1_draft_proto_enumTypes[0].Descriptor()
+}
+
+func (ListedAs) Type() protoreflect.EnumType {
+	return &file_tavolo_api_v1_draft_proto_enumTypes[0]
+}
+
+func (x ListedAs) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ListedAs.Descriptor instead.
+func (ListedAs) EnumDescriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_draft_proto_rawDescGZIP(), []int{0}
+}
+
 // Suggestion is what an unused part of a document may be. It records nothing unless a person takes it.
 type Suggestion int32
 
@@ -62,11 +127,11 @@ func (x Suggestion) String() string {
 }
 
 func (Suggestion) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_api_v1_draft_proto_enumTypes[0].Descriptor()
+	return file_tavolo_api_v1_draft_proto_enumTypes[1].Descriptor()
 }
 
 func (Suggestion) Type() protoreflect.EnumType {
-	return &file_tavolo_api_v1_draft_proto_enumTypes[0]
+	return &file_tavolo_api_v1_draft_proto_enumTypes[1]
 }
 
 func (x Suggestion) Number() protoreflect.EnumNumber {
@@ -75,7 +140,7 @@ func (x Suggestion) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Suggestion.Descriptor instead.
 func (Suggestion) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_draft_proto_rawDescGZIP(), []int{0}
+	return file_tavolo_api_v1_draft_proto_rawDescGZIP(), []int{1}
 }
 
 // Doubt is a contradiction in what the document says of a decision.
@@ -119,11 +184,11 @@ func (x Doubt) String() string {
 }
 
 func (Doubt) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_api_v1_draft_proto_enumTypes[1].Descriptor()
+	return file_tavolo_api_v1_draft_proto_enumTypes[2].Descriptor()
 }
 
 func (Doubt) Type() protoreflect.EnumType {
-	return &file_tavolo_api_v1_draft_proto_enumTypes[1]
+	return &file_tavolo_api_v1_draft_proto_enumTypes[2]
 }
 
 func (x Doubt) Number() protoreflect.EnumNumber {
@@ -132,7 +197,7 @@ func (x Doubt) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Doubt.Descriptor instead.
 func (Doubt) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_draft_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_api_v1_draft_proto_rawDescGZIP(), []int{2}
 }
 
 // HowDecided is how the document says that the group decided.
@@ -176,11 +241,11 @@ func (x HowDecided) String() string {
 }
 
 func (HowDecided) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_api_v1_draft_proto_enumTypes[2].Descriptor()
+	return file_tavolo_api_v1_draft_proto_enumTypes[3].Descriptor()
 }
 
 func (HowDecided) Type() protoreflect.EnumType {
-	return &file_tavolo_api_v1_draft_proto_enumTypes[2]
+	return &file_tavolo_api_v1_draft_proto_enumTypes[3]
 }
 
 func (x HowDecided) Number() protoreflect.EnumNumber {
@@ -189,7 +254,7 @@ func (x HowDecided) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HowDecided.Descriptor instead.
 func (HowDecided) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_draft_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_api_v1_draft_proto_rawDescGZIP(), []int{3}
 }
 
 // ReadDocumentRequest asks for a draft of the minutes in a document about a past session. Tavolo does not store the
@@ -210,7 +275,11 @@ type ReadDocumentRequest struct {
 	// The sheet of a workbook to read, from ReadDocumentResponse.sheets. Empty: the first sheet with usable content.
 	Sheet string `protobuf:"bytes,6,opt,name=sheet,proto3" json:"sheet,omitempty"`
 	// The day of an attendance register to read, from ReadDocumentResponse.days. Empty: the last day.
-	Day           string `protobuf:"bytes,7,opt,name=day,proto3" json:"day,omitempty"`
+	Day string `protobuf:"bytes,7,opt,name=day,proto3" json:"day,omitempty"`
+	// What a person has said that `text` is: one decision, or one list of people. Unset: a whole document.
+	ReadAs Suggestion `protobuf:"varint,300,opt,name=read_as,json=readAs,proto3,enum=tavolo.api.v1.Suggestion" json:"read_as,omitempty"`
+	// Only for a decision: the names of the people who can have voted. The response has them as `people`, in this order.
+	Voters        []string `protobuf:"bytes,301,rep,name=voters,proto3" json:"voters,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -294,6 +363,20 @@ func (x *ReadDocumentRequest) GetDay() string {
 	return ""
 }
 
+func (x *ReadDocumentRequest) GetReadAs() Suggestion {
+	if x != nil {
+		return x.ReadAs
+	}
+	return Suggestion_SUGGESTION_UNSPECIFIED
+}
+
+func (x *ReadDocumentRequest) GetVoters() []string {
+	if x != nil {
+		return x.Voters
+	}
+	return nil
+}
+
 // ReadDocumentResponse is a draft of the minutes. Each value is a guess, with the line of the text that it comes
 // from.
 type ReadDocumentResponse struct {
@@ -310,11 +393,12 @@ type ReadDocumentResponse struct {
 	Place *Guess `protobuf:"bytes,5,opt,name=place,proto3" json:"place,omitempty"`
 	// Title of the session.
 	Title *Guess `protobuf:"bytes,6,opt,name=title,proto3" json:"title,omitempty"`
-	// People, in the order of the document.
+	// People, in the order of the document. Empty unless the whole attendance was understood; `unused` then offers it.
 	People []*GuessedPerson `protobuf:"bytes,7,rep,name=people,proto3" json:"people,omitempty"`
 	// Number of people who attended, if the document states it. 0: it does not.
 	Present uint32 `protobuf:"varint,8,opt,name=present,proto3" json:"present,omitempty"`
-	// The agenda.
+	// The agenda. Its items have decisions only for a spreadsheet, a minutes file or `read_as`. The decisions of any other
+	// document are offered in `unused`.
 	Items []*GuessedItem `protobuf:"bytes,9,rep,name=items,proto3" json:"items,omitempty"`
 	// Parts of the text that the draft does not use although they contain a number, a name or a word such as
 	// "approved", in the order of their lines.
@@ -325,7 +409,11 @@ type ReadDocumentResponse struct {
 	Sheet string `protobuf:"bytes,12,opt,name=sheet,proto3" json:"sheet,omitempty"`
 	// The days to choose from, as yyyy-mm-dd or as written. For a register of several sessions, the draft covers the
 	// requested day, or else the last one. For a document without a clear day, these are the dates that it mentions.
-	Days          []string `protobuf:"bytes,13,rep,name=days,proto3" json:"days,omitempty"`
+	Days []string `protobuf:"bytes,13,rep,name=days,proto3" json:"days,omitempty"`
+	// If `from` is unset: the hours at which the session may have begun, as hh:mm.
+	OfferedFrom []string `protobuf:"bytes,300,rep,name=offered_from,json=offeredFrom,proto3" json:"offered_from,omitempty"`
+	// If `until` is unset: the hours at which the session may have ended, as hh:mm.
+	OfferedUntil  []string `protobuf:"bytes,301,rep,name=offered_until,json=offeredUntil,proto3" json:"offered_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -451,6 +539,20 @@ func (x *ReadDocumentResponse) GetDays() []string {
 	return nil
 }
 
+func (x *ReadDocumentResponse) GetOfferedFrom() []string {
+	if x != nil {
+		return x.OfferedFrom
+	}
+	return nil
+}
+
+func (x *ReadDocumentResponse) GetOfferedUntil() []string {
+	if x != nil {
+		return x.OfferedUntil
+	}
+	return nil
+}
+
 // UnusedText is a part of the document that the draft does not use.
 type UnusedText struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -462,9 +564,15 @@ type UnusedText struct {
 	Suggestion Suggestion `protobuf:"varint,3,opt,name=suggestion,proto3,enum=tavolo.api.v1.Suggestion" json:"suggestion,omitempty"`
 	// Only for a decision: the text is a further piece of the previous suggested decision, such as its votes.
 	Continues bool `protobuf:"varint,130,opt,name=continues,proto3" json:"continues,omitempty"`
-	// Only for a decision, and the same for all its pieces: its words say that the meeting decided or voted. The other
+	// Only for a decision, and the same for all its pieces: its words speak of deciding, voting or asking. The other
 	// suggestions rest on weaker signs.
-	Likely        bool `protobuf:"varint,131,opt,name=likely,proto3" json:"likely,omitempty"`
+	Likely bool `protobuf:"varint,131,opt,name=likely,proto3" json:"likely,omitempty"`
+	// Only for the first piece of a decision: the title of the agenda item in which it stands. Unset: not known.
+	Item *Guess `protobuf:"bytes,300,opt,name=item,proto3" json:"item,omitempty"`
+	// Only for a decision: the piece has nothing but votes, so it is no part of the decision's wording.
+	OnlyVotes bool `protobuf:"varint,301,opt,name=only_votes,json=onlyVotes,proto3" json:"only_votes,omitempty"`
+	// Only for people: what the label of their list says about them.
+	ListedAs      ListedAs `protobuf:"varint,302,opt,name=listed_as,json=listedAs,proto3,enum=tavolo.api.v1.ListedAs" json:"listed_as,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -532,6 +640,27 @@ func (x *UnusedText) GetLikely() bool {
 		return x.Likely
 	}
 	return false
+}
+
+func (x *UnusedText) GetItem() *Guess {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *UnusedText) GetOnlyVotes() bool {
+	if x != nil {
+		return x.OnlyVotes
+	}
+	return false
+}
+
+func (x *UnusedText) GetListedAs() ListedAs {
+	if x != nil {
+		return x.ListedAs
+	}
+	return ListedAs_LISTED_AS_UNSPECIFIED
 }
 
 // Guess is a value and the line that it comes from.
@@ -1022,7 +1151,7 @@ var File_tavolo_api_v1_draft_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/draft.proto\x12\rtavolo.api.v1\x1a\x1etavolo/event/v1/decision.proto\x1a\x1dtavolo/event/v1/session.proto\"\xb7\x01\n" +
+	"\x19tavolo/api/v1/draft.proto\x12\rtavolo.api.v1\x1a\x1etavolo/event/v1/decision.proto\x1a\x1dtavolo/event/v1/session.proto\"\x85\x02\n" +
 	"\x13ReadDocumentRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -1032,7 +1161,9 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"\x04file\x18\x04 \x01(\fR\x04file\x12\x12\n" +
 	"\x04text\x18\x05 \x01(\tR\x04text\x12\x14\n" +
 	"\x05sheet\x18\x06 \x01(\tR\x05sheet\x12\x10\n" +
-	"\x03day\x18\a \x01(\tR\x03day\"\xf7\x03\n" +
+	"\x03day\x18\a \x01(\tR\x03day\x123\n" +
+	"\aread_as\x18\xac\x02 \x01(\x0e2\x19.tavolo.api.v1.SuggestionR\x06readAs\x12\x17\n" +
+	"\x06voters\x18\xad\x02 \x03(\tR\x06voters\"\xc1\x04\n" +
 	"\x14ReadDocumentResponse\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12&\n" +
 	"\x03day\x18\x02 \x01(\v2\x14.tavolo.api.v1.GuessR\x03day\x12(\n" +
@@ -1047,7 +1178,9 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	" \x03(\v2\x19.tavolo.api.v1.UnusedTextR\x06unused\x12\x16\n" +
 	"\x06sheets\x18\v \x03(\tR\x06sheets\x12\x14\n" +
 	"\x05sheet\x18\f \x01(\tR\x05sheet\x12\x12\n" +
-	"\x04days\x18\r \x03(\tR\x04days\"\xa9\x01\n" +
+	"\x04days\x18\r \x03(\tR\x04days\x12\"\n" +
+	"\foffered_from\x18\xac\x02 \x03(\tR\vofferedFrom\x12$\n" +
+	"\roffered_until\x18\xad\x02 \x03(\tR\fofferedUntil\"\xab\x02\n" +
 	"\n" +
 	"UnusedText\x12\x12\n" +
 	"\x04line\x18\x01 \x01(\rR\x04line\x12\x14\n" +
@@ -1056,7 +1189,11 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"suggestion\x18\x03 \x01(\x0e2\x19.tavolo.api.v1.SuggestionR\n" +
 	"suggestion\x12\x1d\n" +
 	"\tcontinues\x18\x82\x01 \x01(\bR\tcontinues\x12\x17\n" +
-	"\x06likely\x18\x83\x01 \x01(\bR\x06likely\"1\n" +
+	"\x06likely\x18\x83\x01 \x01(\bR\x06likely\x12)\n" +
+	"\x04item\x18\xac\x02 \x01(\v2\x14.tavolo.api.v1.GuessR\x04item\x12\x1e\n" +
+	"\n" +
+	"only_votes\x18\xad\x02 \x01(\bR\tonlyVotes\x125\n" +
+	"\tlisted_as\x18\xae\x02 \x01(\x0e2\x17.tavolo.api.v1.ListedAsR\blistedAs\"1\n" +
 	"\x05Guess\x12\x14\n" +
 	"\x05value\x18\x01 \x01(\tR\x05value\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\rR\x04line\"\xb8\x02\n" +
@@ -1098,7 +1235,14 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"\b_abstain\"X\n" +
 	"\rGuessedBallot\x12\x16\n" +
 	"\x06person\x18\x01 \x01(\rR\x06person\x12/\n" +
-	"\x06choice\x18\x02 \x01(\x0e2\x17.tavolo.event.v1.ChoiceR\x06choice*X\n" +
+	"\x06choice\x18\x02 \x01(\x0e2\x17.tavolo.event.v1.ChoiceR\x06choice*\x94\x01\n" +
+	"\bListedAs\x12\x19\n" +
+	"\x15LISTED_AS_UNSPECIFIED\x10\x00\x12\x15\n" +
+	"\x11LISTED_AS_PRESENT\x10\x01\x12\x14\n" +
+	"\x10LISTED_AS_ABSENT\x10\x02\x12\x15\n" +
+	"\x11LISTED_AS_EXCUSED\x10\x03\x12\x13\n" +
+	"\x0fLISTED_AS_PROXY\x10\x04\x12\x14\n" +
+	"\x10LISTED_AS_GUESTS\x10\x05*X\n" +
 	"\n" +
 	"Suggestion\x12\x1a\n" +
 	"\x16SUGGESTION_UNSPECIFIED\x10\x00\x12\x17\n" +
@@ -1128,52 +1272,56 @@ func file_tavolo_api_v1_draft_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_draft_proto_rawDescData
 }
 
-var file_tavolo_api_v1_draft_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
+var file_tavolo_api_v1_draft_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
 var file_tavolo_api_v1_draft_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_tavolo_api_v1_draft_proto_goTypes = []any{
-	(Suggestion)(0),              // 0: tavolo.api.v1.Suggestion
-	(Doubt)(0),                   // 1: tavolo.api.v1.Doubt
-	(HowDecided)(0),              // 2: tavolo.api.v1.HowDecided
-	(*ReadDocumentRequest)(nil),  // 3: tavolo.api.v1.ReadDocumentRequest
-	(*ReadDocumentResponse)(nil), // 4: tavolo.api.v1.ReadDocumentResponse
-	(*UnusedText)(nil),           // 5: tavolo.api.v1.UnusedText
-	(*Guess)(nil),                // 6: tavolo.api.v1.Guess
-	(*GuessedPerson)(nil),        // 7: tavolo.api.v1.GuessedPerson
-	(*GuessedItem)(nil),          // 8: tavolo.api.v1.GuessedItem
-	(*GuessedDecision)(nil),      // 9: tavolo.api.v1.GuessedDecision
-	(*PartialTally)(nil),         // 10: tavolo.api.v1.PartialTally
-	(*GuessedBallot)(nil),        // 11: tavolo.api.v1.GuessedBallot
-	(v1.Office)(0),               // 12: tavolo.event.v1.Office
-	(*v1.Tally)(nil),             // 13: tavolo.event.v1.Tally
-	(v1.Outcome)(0),              // 14: tavolo.event.v1.Outcome
-	(v1.LastWord)(0),             // 15: tavolo.event.v1.LastWord
-	(v1.Choice)(0),               // 16: tavolo.event.v1.Choice
+	(ListedAs)(0),                // 0: tavolo.api.v1.ListedAs
+	(Suggestion)(0),              // 1: tavolo.api.v1.Suggestion
+	(Doubt)(0),                   // 2: tavolo.api.v1.Doubt
+	(HowDecided)(0),              // 3: tavolo.api.v1.HowDecided
+	(*ReadDocumentRequest)(nil),  // 4: tavolo.api.v1.ReadDocumentRequest
+	(*ReadDocumentResponse)(nil), // 5: tavolo.api.v1.ReadDocumentResponse
+	(*UnusedText)(nil),           // 6: tavolo.api.v1.UnusedText
+	(*Guess)(nil),                // 7: tavolo.api.v1.Guess
+	(*GuessedPerson)(nil),        // 8: tavolo.api.v1.GuessedPerson
+	(*GuessedItem)(nil),          // 9: tavolo.api.v1.GuessedItem
+	(*GuessedDecision)(nil),      // 10: tavolo.api.v1.GuessedDecision
+	(*PartialTally)(nil),         // 11: tavolo.api.v1.PartialTally
+	(*GuessedBallot)(nil),        // 12: tavolo.api.v1.GuessedBallot
+	(v1.Office)(0),               // 13: tavolo.event.v1.Office
+	(*v1.Tally)(nil),             // 14: tavolo.event.v1.Tally
+	(v1.Outcome)(0),              // 15: tavolo.event.v1.Outcome
+	(v1.LastWord)(0),             // 16: tavolo.event.v1.LastWord
+	(v1.Choice)(0),               // 17: tavolo.event.v1.Choice
 }
 var file_tavolo_api_v1_draft_proto_depIdxs = []int32{
-	6,  // 0: tavolo.api.v1.ReadDocumentResponse.day:type_name -> tavolo.api.v1.Guess
-	6,  // 1: tavolo.api.v1.ReadDocumentResponse.from:type_name -> tavolo.api.v1.Guess
-	6,  // 2: tavolo.api.v1.ReadDocumentResponse.until:type_name -> tavolo.api.v1.Guess
-	6,  // 3: tavolo.api.v1.ReadDocumentResponse.place:type_name -> tavolo.api.v1.Guess
-	6,  // 4: tavolo.api.v1.ReadDocumentResponse.title:type_name -> tavolo.api.v1.Guess
-	7,  // 5: tavolo.api.v1.ReadDocumentResponse.people:type_name -> tavolo.api.v1.GuessedPerson
-	8,  // 6: tavolo.api.v1.ReadDocumentResponse.items:type_name -> tavolo.api.v1.GuessedItem
-	5,  // 7: tavolo.api.v1.ReadDocumentResponse.unused:type_name -> tavolo.api.v1.UnusedText
-	0,  // 8: tavolo.api.v1.UnusedText.suggestion:type_name -> tavolo.api.v1.Suggestion
-	12, // 9: tavolo.api.v1.GuessedPerson.offices:type_name -> tavolo.event.v1.Office
-	9,  // 10: tavolo.api.v1.GuessedItem.decisions:type_name -> tavolo.api.v1.GuessedDecision
-	2,  // 11: tavolo.api.v1.GuessedDecision.how:type_name -> tavolo.api.v1.HowDecided
-	13, // 12: tavolo.api.v1.GuessedDecision.tally:type_name -> tavolo.event.v1.Tally
-	14, // 13: tavolo.api.v1.GuessedDecision.outcome:type_name -> tavolo.event.v1.Outcome
-	11, // 14: tavolo.api.v1.GuessedDecision.ballots:type_name -> tavolo.api.v1.GuessedBallot
-	1,  // 15: tavolo.api.v1.GuessedDecision.doubts:type_name -> tavolo.api.v1.Doubt
-	10, // 16: tavolo.api.v1.GuessedDecision.partial_tally:type_name -> tavolo.api.v1.PartialTally
-	15, // 17: tavolo.api.v1.GuessedDecision.suggested_last_word:type_name -> tavolo.event.v1.LastWord
-	16, // 18: tavolo.api.v1.GuessedBallot.choice:type_name -> tavolo.event.v1.Choice
-	19, // [19:19] is the sub-list for method output_type
-	19, // [19:19] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	1,  // 0: tavolo.api.v1.ReadDocumentRequest.read_as:type_name -> tavolo.api.v1.Suggestion
+	7,  // 1: tavolo.api.v1.ReadDocumentResponse.day:type_name -> tavolo.api.v1.Guess
+	7,  // 2: tavolo.api.v1.ReadDocumentResponse.from:type_name -> tavolo.api.v1.Guess
+	7,  // 3: tavolo.api.v1.ReadDocumentResponse.until:type_name -> tavolo.api.v1.Guess
+	7,  // 4: tavolo.api.v1.ReadDocumentResponse.place:type_name -> tavolo.api.v1.Guess
+	7,  // 5: tavolo.api.v1.ReadDocumentResponse.title:type_name -> tavolo.api.v1.Guess
+	8,  // 6: tavolo.api.v1.ReadDocumentResponse.people:type_name -> tavolo.api.v1.GuessedPerson
+	9,  // 7: tavolo.api.v1.ReadDocumentResponse.items:type_name -> tavolo.api.v1.GuessedItem
+	6,  // 8: tavolo.api.v1.ReadDocumentResponse.unused:type_name -> tavolo.api.v1.UnusedText
+	1,  // 9: tavolo.api.v1.UnusedText.suggestion:type_name -> tavolo.api.v1.Suggestion
+	7,  // 10: tavolo.api.v1.UnusedText.item:type_name -> tavolo.api.v1.Guess
+	0,  // 11: tavolo.api.v1.UnusedText.listed_as:type_name -> tavolo.api.v1.ListedAs
+	13, // 12: tavolo.api.v1.GuessedPerson.offices:type_name -> tavolo.event.v1.Office
+	10, // 13: tavolo.api.v1.GuessedItem.decisions:type_name -> tavolo.api.v1.GuessedDecision
+	3,  // 14: tavolo.api.v1.GuessedDecision.how:type_name -> tavolo.api.v1.HowDecided
+	14, // 15: tavolo.api.v1.GuessedDecision.tally:type_name -> tavolo.event.v1.Tally
+	15, // 16: tavolo.api.v1.GuessedDecision.outcome:type_name -> tavolo.event.v1.Outcome
+	12, // 17: tavolo.api.v1.GuessedDecision.ballots:type_name -> tavolo.api.v1.GuessedBallot
+	2,  // 18: tavolo.api.v1.GuessedDecision.doubts:type_name -> tavolo.api.v1.Doubt
+	11, // 19: tavolo.api.v1.GuessedDecision.partial_tally:type_name -> tavolo.api.v1.PartialTally
+	16, // 20: tavolo.api.v1.GuessedDecision.suggested_last_word:type_name -> tavolo.event.v1.LastWord
+	17, // 21: tavolo.api.v1.GuessedBallot.choice:type_name -> tavolo.event.v1.Choice
+	22, // [22:22] is the sub-list for method output_type
+	22, // [22:22] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_draft_proto_init() }
@@ -1188,7 +1336,7 @@ func file_tavolo_api_v1_draft_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_draft_proto_rawDesc), len(file_tavolo_api_v1_draft_proto_rawDesc)),
-			NumEnums:      3,
+			NumEnums:      4,
 			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   0,

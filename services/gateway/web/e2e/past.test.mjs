@@ -113,7 +113,7 @@ La consulta esprime all'unanimità parere favorevole. La scelta spetta al dirett
   await button(sheetOf(page), "Salva").click();
   await page.getByText("Le risposte partono dalla regola del gruppo.").waitFor();
 
-  await page.getByText(/Poi si legge: .?La scelta spetta al direttore/).waitFor();
+  await page.getByText(/parere favorevole\. La scelta spetta al direttore/).waitFor();
   await look("past-advice");
   await confirmAll(page);
   assert.deepEqual(await previewed(page), []);
@@ -241,9 +241,10 @@ La consulta approva il parere sugli orari con 2 voti favorevoli e 1 contrario.
 5. Mensa
 Sentita la consulta, è stato deciso di cambiare il menù.`);
   await tap(button(page, /^C'erano: Lidia Monte/));
-  await page.getByText(/Forse sono persone: .?due familiari/).waitFor();
+  await page.getByText(/Forse c'erano: .?due familiari/).waitFor();
   assert.deepEqual(await previewed(page), []);
   await look("past-kinds");
+  await tap(button(page, /^Togli: due familiari/));
 
   await tap(kind("Lo chiediamo", "Si decide di chiedere"));
   await tap(kind("Ha deciso qualcun altro, senza", "Olga Fonte"));
@@ -325,9 +326,10 @@ La panchina nuova è approvata con 1 voto favorevole e 2 contrari.
 3. Gita
 Si decide di andare al lago. Favorevoli: Lidia Monte, Piero Valle; contrario Ugo Prato.
 Via libera per i grembiuli nuovi.`);
+  await kind("Lo decidiamo noi", "L'assemblea").click();
   await page.getByText("I voti sono 14, ma le persone sono 3. Sono davvero voti?").waitFor();
   await button(page, /^No, non sono voti/).click();
-  await kind("Lo decidiamo noi", "L'assemblea").click();
+  await kind("Lo decidiamo noi", "La panchina").click();
   await kind("Lo decidiamo noi", "Si decide").click();
   await button(page, /^Approvata: La panchina/).click();
   await page.getByText("Il verbale dice: Approvata. I voti dicono: Respinta.").waitFor();
@@ -339,7 +341,6 @@ Via libera per i grembiuli nuovi.`);
   await button(page, "Registra l'incontro").click();
   await page.getByRole("link", { name: /Scegli che cosa è giusto/ }).waitFor();
   await button(page, /^Vale il verbale: Approvata/).click();
-  await kind("Lo decidiamo noi", "La panchina").click();
   await rowOf(page, "La panchina").getByText("Chi ha votato?").waitFor();
 
   const minutes = await finish();
@@ -365,6 +366,59 @@ Via libera per i grembiuli nuovi.`);
   await turn(page, `/w/${workspace}/d/${bench}`);
   await page.getByText("Le persone chiamate a decidere").first().waitFor({ state: "attached" });
   assert.doesNotMatch(await page.locator("main").textContent(), /0 su 0|erano pari|Nessun voto/);
+});
+
+test("nothing is filled in from a vote, a partial list or a planned hour", async () => {
+  await agreesUsually();
+  await begin(`Verbale del 18 giugno 2026
+La riunione è convocata per le ore 15.
+Presenti: Lidia Monte, Piero Valle, la Caposala
+Assenti: Ugo Prato
+
+Argomento\tDiscussione\tDecisione
+Giornalino\tMancano i fondi per stampare ogni mese le copie per tutti i centri della zona.\tSi decide di uscire ogni due mesi.
+Vacanza\tSe ne parla.\tSi vota: 5 per il mare, 2 per la montagna.
+Orto\tPiove.\t`);
+  const withoutOutcome = () =>
+    page
+      .getByRole("list", { name: /non ha(nno)? un esito/ })
+      .getByRole("button")
+      .allInnerTexts();
+  const titles = async () => (await withoutOutcome()).map((title) => title.replace(/\p{Cf}/gu, "")).join();
+  await becomes(titles, "Giornalino,Vacanza,Orto");
+  assert.equal(await page.locator(".topic-outcomes > li").count(), 0);
+  assert.equal(await page.getByRole("button", { name: "Lidia Monte", exact: true, pressed: true }).count(), 0);
+  assert.equal(await page.getByLabel("Dalle ore").inputValue(), "");
+  await look("past-offers");
+
+  await button(page, /^15:00/).click();
+  await button(page, /^C'erano: Lidia Monte/).click();
+  await button(page, /^Non c'erano: Ugo Prato/).click();
+  await button(page, /^Togli: la Caposala/).click();
+  await kind("Lo decidiamo noi", "Si decide").click();
+  await kind("Lo decidiamo noi", "Si vota").click();
+  await rowOf(page, "Si vota").getByText("Si è votato. I totali non si sanno.").waitFor();
+  await becomes(titles, "Orto");
+  await confirmAll(page);
+  await look("past-without-outcome");
+
+  const { session, items, participants } = await finish();
+  assert.match(session.opened_at, /T(15:00|13:00:00Z)/);
+  assert.deepEqual(
+    items.map((item) => [item.title, [item.decisions ?? item.decision ?? []].flat().map((d) => d.question)]),
+    [
+      ["Giornalino", ["Si decide di uscire ogni due mesi."]],
+      ["Vacanza", ["Si vota: 5 per il mare, 2 per la montagna."]],
+      ["Orto", []],
+    ],
+  );
+  assert.deepEqual(
+    participants
+      .filter((p) => p.present !== false)
+      .map((p) => p.name)
+      .sort(),
+    ["Lidia Monte", "Piero Valle"],
+  );
 });
 
 test("a document offers its days and lists, and an unreadable file changes nothing", async () => {

@@ -6,7 +6,7 @@ import { readPastMeeting, writePastMeeting } from "../src/offline/drafts";
 import { looked, unseen } from "../src/past/asked";
 import { fileOf, formerMembersOf } from "../src/past/file";
 import { possibleGuests } from "../src/past/guests";
-import { lacksKind, withKind } from "../src/past/kind";
+import { lacksKind, withAnswer, withKind } from "../src/past/kind";
 import { withHabits } from "../src/past/habits";
 import { formOf } from "../src/past/load";
 import {
@@ -22,20 +22,19 @@ import {
 } from "../src/past/meeting";
 import { read } from "../src/past/read";
 import {
-  labelled,
+  passageAt,
   peopleIn,
-  piecesOf,
   sentenceAfter,
   suggestedLists,
-  totalsBelow,
   unreadIn,
   withDecision,
+  withPeople,
   withTextAsNotes,
   withoutDecision,
   withoutItem,
 } from "../src/past/sentence";
 import { howOf, termsOf } from "../src/past/terms";
-import { sentencesOf } from "../src/past/wording";
+import { partsOf, sentencesOf } from "../src/past/wording";
 
 const sole = { participant: "x2", ref: "Associazione Sole", name: "Bruno Sasso" },
   monti = { participant: "x3", ref: "p3", name: "Bruno Monti" };
@@ -317,8 +316,8 @@ test("Two entries never become one member", () => {
 test("A chosen sentence joins the item above it", () => {
   const m = meeting({}, { points: [2, 8].map((line) => ({ ...point("Gita"), line })) }),
     sentence = { line: 5, words: "Vince il lago, 5 sì e 2 no." },
-    parsed = meeting({ how: "counted", tally: { for: "5", against: "2", abstain: "" } });
-  const [first, second] = withDecision(m, sentence, parsed).points;
+    found: Decided = { ...decided(), line: 5, how: "counted", tally: { for: "5", against: "2", abstain: "" } };
+  const [first, second] = withDecision(m, passageAt(m, sentence), found).points;
   assert.deepEqual(
     first?.decisions.map((d) => [d.words, d.tally.for, d.line]),
     [[sentence.words, "5", 5]],
@@ -329,7 +328,7 @@ test("A chosen sentence joins the item above it", () => {
 test("After an agenda, a chosen sentence joins the item of its heading", () => {
   const text = "1. Gita\n2. Orto\nPunto 1\nVince il lago.",
     m = meeting({}, { text, points: ["Gita", "Orto"].map((title, i) => ({ ...point(title), line: i + 1 })) });
-  const { points } = withDecision(m, { line: 4, words: "Vince il lago." }, blank());
+  const { points } = withDecision(m, { line: 4, words: "Vince il lago.", as: "decision" }, decided());
   assert.deepEqual(
     points.map((p) => p.decisions.length),
     [1, 0],
@@ -377,12 +376,64 @@ test("Earlier minutes teach the place, items, wording and short names", () => {
 
 test("Suggested people on consecutive lines form a list, which ends at a gap or a label", () => {
   const text = "Presenti\nAda Riva\nLeo Dini\nScusati: Pia Conti\nUgo Bassi\n\nEva Neri",
-    names = { 2: "Ada Riva", 3: "Leo Dini", 4: "Pia Conti", 5: "Ugo Bassi", 7: "Eva Neri" },
+    names = { 2: "Ada Riva", 3: "Leo Dini", 4: "Scusati: Pia Conti", 5: "Ugo Bassi", 7: "Eva Neri" },
     unused = Object.entries(names).map(([line, words]) => ({ line: Number(line), words, as: "people" as const }));
   unused.reverse(); // what earlier minutes teach is not in the order of the lines
 
   const lists = suggestedLists({ ...blank(), text, unused }).map((list) => list.map(({ line }) => line).join());
-  assert.deepEqual(lists, ["2,3", "4,5"]);
+  assert.deepEqual(lists, ["2,3", "4,5", "7"]);
+});
+
+test("Suggested people under one label form a list, also in the columns of a table", () => {
+  const unused = [2, 3].flatMap((line) => [
+    { line, words: `Here ${line}`, suggestion: "SUGGESTION_PEOPLE", listedAs: "LISTED_AS_PRESENT" } as const,
+    { line, words: `Proxy ${line}`, suggestion: "SUGGESTION_PEOPLE", listedAs: "LISTED_AS_PROXY" } as const,
+  ]);
+  const m = read({ unused }, []);
+  const lists = suggestedLists(m);
+
+  assert.deepEqual(
+    lists.map((list) => list.map(({ words }) => words).join()),
+    ["Here 2,Here 3", "Proxy 2,Proxy 3"],
+  );
+  assert.equal(unseen(m), 2, "the meeting is not recorded before each list has an answer");
+
+  const taken = withPeople(m, lists[1]?.[0] ?? assert.fail(), [person("Vera")], "absent");
+  assert.deepEqual([taken.people[0]?.proxy, taken.unused.length], [true, 3]);
+});
+
+test("Each cell of a row can be chosen alone", () => {
+  const cells = ["Giornalino", "Mancano i fondi.", "Si decide di uscire.", "Ada scrive."];
+  assert.deepEqual(partsOf("Giornalino\tMancano i fondi.\t\tSi decide di uscire. Ada scrive.\t"), cells);
+  assert.deepEqual(partsOf("| Giornalino | Mancano i fondi. | Si decide di uscire. Ada scrive. |"), cells);
+});
+
+test("An answer settles a passage only if its words say nothing else", () => {
+  const answered = (found: Partial<Decided>) => {
+    const d = withAnswer({ ...decided(), line: 3, ...found }, { kind: "decided" }, termsOf(blank(), [agreeing]));
+    return [d.outcome, d.line > 0];
+  };
+
+  assert.deepEqual(answered({}), ["adopted", false]);
+  assert.deepEqual(answered({ outcome: "rejected" }), ["rejected", true]);
+  assert.deepEqual(answered({ doubts: ["DOUBT_VOTES_AGAINST_WORDS"] }), ["", true]);
+  assert.deepEqual(answered({ how: "counted", tally: { for: "3", against: "8", abstain: "" } }), ["", true]);
+});
+
+test("A learnt wording marks the passage that has it, and is not offered again", () => {
+  const suggestion = "SUGGESTION_DECISION";
+  const text = "Via libera per l'orto.\nFavorevoli 6.";
+  const unused = [
+    { line: 1, words: "Via libera per l'orto.", suggestion },
+    { line: 2, words: "Favorevoli 6.", suggestion, continues: true },
+  ] as const;
+  const earlier = { items: [{ decisions: [{ question: "Via libera per la gita." }] }] };
+
+  const m = withHabits(read({ text, unused: [...unused] }, []), [], earlier);
+  assert.deepEqual(
+    m.unused.map((u) => [u.learnt, u.quiet, u.pieces?.length]),
+    [[true, false, 1]],
+  );
 });
 
 test("Each sentence of a line can be chosen, also after a short word or a number", () => {
@@ -390,26 +441,16 @@ test("Each sentence of a line can be chosen, also after a short word or a number
   assert.deepEqual(sentencesOf(sentences.join(" ")), sentences);
 });
 
-test("A verb before the names of a chosen sentence is not part of a name", () => {
-  const words = "C'eravamo Ada Riva e Leo Dini.";
-  assert.equal(labelled({ line: 1, words }, "present"), "Presenti: Ada Riva e Leo Dini.");
-});
-
 test("Chosen decisions without a heading each get their own item, in the order of the document", () => {
-  const first = { line: 1, words: "Sì alle sedie." },
-    second = { line: 2, words: "No alle tende." },
+  const first = { line: 1, words: "Sì alle sedie.", as: "decision" as const },
+    second = { line: 2, words: "No alle tende.", as: "decision" as const },
     empty = { ...blank(), text: `${first.words}\n${second.words}` };
 
-  const { points } = withDecision(withDecision(empty, first, blank()), second, blank());
+  const { points } = withDecision(withDecision(empty, first, decided()), second, decided());
   assert.deepEqual(
     points.map((p) => p.decisions.map((d) => d.words)),
     [[first.words], [second.words]],
   );
-});
-
-test("A tab after the label of a chosen list is not part of the first name", () => {
-  const [words = ""] = sentencesOf("Presenti :\tAda Riva\tLeo Dini");
-  assert.equal(labelled({ line: 1, words }, "present"), "Presenti: Ada Riva, Leo Dini");
 });
 
 test("A chosen sentence gives everyone it names, and no member whose name is part of another", () => {
@@ -422,14 +463,6 @@ test("A chosen sentence gives everyone it names, and no member whose name is par
   assert.deepEqual(namesIn("Con noi Anna Rita Serra e Marta Leoni."), ["Anna Rita Serra", "Marta Leoni"]);
   assert.deepEqual(namesIn("Con noi Anna Rita Serra e Rita Serra."), ["Rita Serra", "Anna Rita Serra"]);
   assert.deepEqual(namesIn("Con noi Marta e Leo Dini (figlio di Anna).", ["Leo Dini"]), ["Leo Dini", "Marta"]);
-});
-
-test("A chosen decision takes the totals on the lines below it", () => {
-  const text = "Piove. Si vota la gita.\nFavorevoli ..... 2\n- contrari:\t6\nAstenuti nessuno\n\nContrari 1",
-    totals = (words: string) => totalsBelow({ ...blank(), text }, { line: 1, words }).map((one) => one.words);
-
-  assert.deepEqual(totals("Si vota la gita."), ["Favorevoli 2", "contrari 6", "Astenuti nessuno"]);
-  assert.deepEqual(totals("Piove."), []);
 });
 
 test("An import teaches the next, also if it is not among the group's latest meetings", async (t) => {
@@ -504,8 +537,9 @@ test("The pieces of a suggestion are one decision, and an unlikely one is quiet"
   const suggestion = "SUGGESTION_DECISION";
   const first = { line: 2, words: "Leo propone una gita." };
   const unused = [
-    { ...first, suggestion, likely: true },
-    { line: 3, words: "Favorevoli 6.", suggestion, likely: true, continues: true },
+    { ...first, suggestion, likely: true, item: { value: "Gita", line: 1 } },
+    { line: 3, words: "Favorevoli 6.", suggestion, likely: true, continues: true, onlyVotes: true },
+    { line: 3, words: "Approvata.", suggestion, likely: true, continues: true },
     { line: 4, words: "Ada propone una cena.", suggestion },
   ] as const;
   const m = read({ unused: [...unused] }, []);
@@ -514,8 +548,12 @@ test("The pieces of a suggestion are one decision, and an unlikely one is quiet"
     [undefined, true],
   );
 
-  const taken = withDecision(m, first, blank(), piecesOf(m, first));
-  assert.equal(taken.points[0]?.decisions[0]?.words, "Leo propone una gita. Favorevoli 6.");
+  // A tap on any piece takes the whole passage, so that its other pieces are not offered again.
+  const taken = withDecision(m, passageAt(m, { line: 3, words: "Favorevoli 6." }), decided());
+  assert.deepEqual(
+    taken.points.map((p) => [p.title, p.decisions.map((d) => d.words)]),
+    [["Gita", ["Leo propone una gita. Approvata."]]],
+  );
   assert.equal(taken.unused.length, 1);
 });
 

@@ -5,6 +5,7 @@ import { Row } from "../console/row";
 import { announce } from "../parts/announce";
 import { Button, Refused, useSending } from "../parts/form";
 import { Many } from "../parts/many";
+import { Fold } from "../preparing/fold";
 import { own } from "../typed";
 import { type Key, t } from "../words";
 import { DecisionRow, Sequel, otherOutcomes } from "./decision";
@@ -14,8 +15,9 @@ import { kindAnswers } from "./kind";
 import { type Decided, type How, type Point, type Unused, decided, notesOf, point, withPoint } from "./meeting";
 import { withApprovalAnswer } from "./lastminutes";
 import { lastSentence } from "./lastsentence";
-import { itemAt, withApproval, withTextAsNotes, withoutSuggestion } from "./sentence";
+import { itemAt, piecesOf, withApproval, withTextAsNotes, withoutOffer } from "./sentence";
 import { takeDecision } from "./take";
+import { contains } from "./wording";
 
 export function Agenda({ draft }: { draft: Draft }) {
   const { m, put } = draft;
@@ -29,7 +31,7 @@ export function Agenda({ draft }: { draft: Draft }) {
 
   return (
     <>
-      <Likely draft={draft} />
+      <Offers draft={draft} />
       {m.text && m.points.length > 0 && <FromDocument draft={draft} />}
       {m.points.map((item, i) => (
         <Item
@@ -46,10 +48,16 @@ export function Agenda({ draft }: { draft: Draft }) {
   );
 }
 
-function Likely({ draft }: { draft: Draft }) {
-  const { m } = draft;
-  const likely = m.unused.filter((u) => u.as === "decision" && !u.quiet).sort((a, b) => a.line - b.line);
-  if (likely.length === 0) return null;
+function Offers({ draft }: { draft: Draft }) {
+  const offers = draft.m.unused.filter((u) => u.as === "decision").sort((a, b) => a.line - b.line);
+  if (offers.length === 0) return null;
+
+  const weak = offers.filter((u) => u.quiet);
+  const list = (all: Unused[]) => (
+    <Many all={all} first={6} of="texts">
+      {(some) => some.map((u) => <Suggestion key={keyOf(u)} draft={draft} suggestion={u} />)}
+    </Many>
+  );
 
   return (
     <section aria-labelledby="past-likely">
@@ -57,27 +65,40 @@ function Likely({ draft }: { draft: Draft }) {
         {t("web/past-likely")}
       </h2>
       <p class="hint">{t("web/past-likely-what")}</p>
-      <Many all={likely} first={6} of="texts">
-        {(some) => some.map((u) => <Suggestion key={`${u.line} ${u.words}`} draft={draft} suggestion={u} />)}
-      </Many>
+      {list(offers.filter((u) => !u.quiet))}
+      {weak.length > 0 && (
+        <Fold id="past-weak" label={t("web/past-weak", { n: weak.length })}>
+          {() => list(weak)}
+        </Fold>
+      )}
     </section>
   );
 }
 
+const keyOf = (passage: Unused): string => `${passage.line} ${textOf(passage)}`;
+
+// textOf shows the totals of a vote as a list, because they mostly come from lines or cells of their own.
+const textOf = (passage: Unused): string =>
+  piecesOf(passage)
+    .map(({ words, onlyVotes }, i, all) => (onlyVotes && i + 1 < all.length && /\w$/.test(words) ? `${words};` : words))
+    .join(" ");
+
 function Suggestion({ draft, suggestion }: { draft: Draft; suggestion: Unused }) {
   const sending = useSending();
-  const words = [suggestion, ...(suggestion.pieces ?? [])].map((piece) => piece.words).join(" ");
+  const words = textOf(suggestion);
+  const title = suggestion.item?.words ?? itemAt(draft.m, suggestion.line)?.title ?? "";
   const take = (answer: Partial<Decided>) => void sending.send(() => takeDecision(draft, suggestion, answer));
-  const dismiss: Answer = [t("web/past-dismiss"), () => draft.put(withoutSuggestion(draft.m, suggestion))];
+  const dismiss: Answer = [t("web/past-dismiss"), () => draft.put(withoutOffer(draft.m, suggestion))];
   const answers = withApprovalAnswer(
     { answers: kindAnswers(take), others: [...otherOutcomes(take), dismiss] },
-    (itemAt(draft.m, suggestion.line)?.title ?? "") + words,
+    title + words,
     () => draft.put(withApproval(draft.m, suggestion)),
   );
 
   return (
     <Guess about={words} next="past-likely" {...answers}>
       <p aria-busy={sending.busy}>
+        {title && !contains(words, title) && <b>{own(title)}: </b>}
         <q>{own(words)}</q> {suggestion.learnt && t("web/past-like-earlier")}
       </p>
       <Sequel m={draft.m} after={suggestion.pieces?.at(-1) ?? suggestion} />

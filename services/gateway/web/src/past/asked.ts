@@ -5,6 +5,7 @@ import { own } from "../typed";
 import { possibleGuests } from "./guests";
 import { lacksKind, lacksMatter } from "./kind";
 import { type Meeting, type Person, decisionsOf, mayStateSide, unnamedIn } from "./meeting";
+import { suggestedLists } from "./sentence";
 
 const together = ["title", "place", "from", "until", "points"];
 
@@ -52,12 +53,14 @@ function withHolder(m: Meeting, p: Person): string {
 // minor counts the guesses that change no outcome and no role.
 export const minor = (m: Meeting): number => together.filter((key) => key in m.lines).length;
 
-// unseen counts all guesses that are not confirmed yet.
+// unseen counts all guesses that are not confirmed yet, and the offered people, without whom the attendance may be
+// partial.
 export const unseen = (m: Meeting): number =>
   minor(m) +
   Math.min(guessesAboutPeople(m).length, 1) +
   ["day", "sheet", "days"].filter((key) => key in m.lines).length +
   possibleGuests(m).length +
+  suggestedLists(m).length +
   decisionsOf(m).filter((d) => d.line > 0 || lacksKind(d) || lacksMatter(d)).length;
 
 // looked confirms the guesses that change no outcome and no role.

@@ -5,12 +5,14 @@ import { enumerate } from "../parts/many";
 import { Adding, type Roll } from "../sheets/adding";
 import { PeopleChips } from "../sheets/chips";
 import { own } from "../typed";
-import { t } from "../words";
+import { type Key, t } from "../words";
 import { aboutPeople, guessesAboutPeople, without } from "./asked";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
 import {
+  type ListedAs,
   type Person,
+  type Unused,
   isVisitor,
   knownIn,
   mayStateSide,
@@ -21,7 +23,7 @@ import {
   withPerson,
   withoutPerson,
 } from "./meeting";
-import { type Sentence, suggestedLists, withoutSuggestion } from "./sentence";
+import { suggestedLists, withoutOffer } from "./sentence";
 import { presences, takePeople } from "./take";
 
 // unlisted returns the members whom the draft does not mention, under an id that stays the same between renderings.
@@ -159,26 +161,33 @@ export function Attendance({ draft }: { draft: Draft }) {
   );
 }
 
+const guessedLists: Record<ListedAs, Key> = {
+  present: "web/past-maybe-present",
+  absent: "web/past-maybe-absent",
+  excused: "web/past-maybe-excused",
+  proxy: "web/past-maybe-proxy",
+  guests: "web/past-maybe-guests",
+};
+
 function SuggestedPeople({ draft }: { draft: Draft }) {
   const { m, put } = draft;
   const sending = useSending();
-  const lists = suggestedLists(m);
-  const single = m.unused.filter((u) => u.as === "people" && !lists.some((list) => list.includes(u))).map((u) => [u]);
-  const answers = (list: Sentence[]): Answer[] => [
+  const answers = (list: Unused[]): Answer[] => [
     ...presences.map(
       ([presence, says]): Answer => [t(says), () => void sending.send(() => takePeople(draft, list, presence))],
     ),
-    [t("web/past-dismiss"), () => put(list.reduce(withoutSuggestion, m))],
+    [t("web/past-dismiss"), () => put(list.reduce(withoutOffer, m))],
   ];
 
   return (
     <>
-      {[...lists, ...single].map((list) => {
+      {suggestedLists(m).map((list) => {
         const words = list.map((sentence) => sentence.words).join(" · ");
+        const listedAs = list[0]?.listedAs;
         return (
-          <Guess key={`${list[0]?.line} ${words}`} about={words} next="past-who" answers={answers(list)}>
+          <Guess isUnseen key={`${list[0]?.line} ${words}`} about={words} next="past-who" answers={answers(list)}>
             <p>
-              {t("web/past-maybe-people")} <q>{own(words)}</q>
+              {t(listedAs ? guessedLists[listedAs] : "web/past-maybe-people")} <q>{own(words)}</q>
             </p>
           </Guess>
         );

@@ -12,7 +12,7 @@ import { own } from "../typed";
 import { type Key, constituency, label, t } from "../words";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
-import { hasVotes, kindAnswers, lacksKind, lacksMatter, matterIn, withKind } from "./kind";
+import { hasVotes, isUnclear, kindAnswers, lacksKind, lacksMatter, matterIn, withKind } from "./kind";
 import { withApprovalAnswer } from "./lastminutes";
 import {
   type Decided,
@@ -43,7 +43,6 @@ export const outcomes: [Outcome, Key][] = [
 export const otherOutcomes = (run: (answer: { outcome: Outcome }) => void): Answer[] =>
   outcomes.slice(1, 3).map(([outcome, says]) => [t(says), () => run({ outcome })]);
 
-export const isUnclear = (d: Decided): boolean => d.doubts.some((why) => why !== "DOUBT_MORE_VOTES_THAN_PEOPLE");
 const outcomeText = (outcome: Outcome): string =>
   t(outcomes.find(([one]) => one === outcome)?.[1] ?? "web/past-unwritten");
 

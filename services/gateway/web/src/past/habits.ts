@@ -3,7 +3,8 @@
 import type { ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { type Meeting, type Unused, point } from "./meeting";
 import { namedMembers } from "./read";
-import { contains, overlaps, sentencesOf, withoutMark, wordsOf } from "./wording";
+import { type Sentence, passageAt, piecesOf } from "./sentence";
+import { contains, partsOf, sentencesOf, withoutMark, wordsOf } from "./wording";
 
 const formulaWords = 3;
 
@@ -17,12 +18,16 @@ function formulas(sentence: string): string[] {
 // withHabits fills in the place and the items of the earlier meeting where the document repeats them. It suggests
 // sentences that are worded like the earlier decisions, and lines that are mainly the names of members.
 export function withHabits(m: Meeting, members: ParticipantViewJson[], earlier: SessionViewJson): Meeting {
-  const lines = m.text.split("\n"),
-    taught = withItems(withPlace(m, lines, earlier.session?.place ?? ""), lines, earlier),
-    learnt = [...similarDecisions(taught, lines, earlier), ...memberLists(taught, lines, members)];
+  const lines = m.text.split("\n");
+  const taught = withItems(withPlace(m, lines, earlier.session?.place ?? ""), lines, earlier);
 
-  const isReplaced = (u: Unused) => learnt.some((l) => l.line === u.line && overlaps(l.words, u.words));
-  return { ...taught, unused: [...taught.unused.filter((u) => !isReplaced(u)), ...learnt] };
+  // A sentence that is part of a suggested passage marks that passage, so that nothing is offered twice.
+  const similar = new Set(similarSentences(taught, lines, earlier).map((sentence) => passageAt(taught, sentence)));
+  const learnt = [...similar].map((passage): Unused => ({ ...passage, quiet: false, learnt: true }));
+  return {
+    ...taught,
+    unused: [...taught.unused.filter((u) => !similar.has(u)), ...learnt, ...memberLists(taught, lines, members)],
+  };
 }
 
 // withPlace looks only above the first item, because later lines mention places for other reasons.
@@ -51,26 +56,27 @@ function withItems(m: Meeting, lines: string[], earlier: SessionViewJson): Meeti
   return { ...m, points, lines: { ...m.lines, points: points[0]?.line ?? 0 } };
 }
 
-function similarDecisions(m: Meeting, lines: string[], earlier: SessionViewJson): Unused[] {
+function similarSentences(m: Meeting, lines: string[], earlier: SessionViewJson): Sentence[] {
   const questions = (earlier.items ?? []).flatMap((item) => item.decisions ?? []).map((d) => d.question ?? ""),
     known = new Set(questions.flatMap(formulas)),
     used = m.points.flatMap((p) => [p.title, ...p.decisions.map((d) => d.words)]);
 
   return lines.flatMap((text, i) =>
-    sentencesOf(text)
+    partsOf(text)
       .filter((words) => formulas(words).some((formula) => known.has(formula)))
       .filter((words) => !used.some((other) => contains(other, withoutMark(words))))
-      .map((words): Unused => ({ line: i + 1, words, as: "decision", learnt: true })),
+      .map((words) => ({ line: i + 1, words })),
   );
 }
 
 function memberLists(m: Meeting, lines: string[], members: ParticipantViewJson[]): Unused[] {
   const listed = new Set(m.people.map((p) => p.known)),
     missing = members.filter((one) => !listed.has(one.participant ?? ""));
+  const offered = new Set(m.unused.filter((u) => u.as).flatMap((u) => piecesOf(u).map((piece) => piece.line)));
 
   return lines.flatMap((text, i): Unused[] => {
     const names = namedMembers(text, missing).map((one) => one.name ?? ""),
       isList = names.length > 1 && 2 * wordsOf(names.join(" ")).length >= wordsOf(text).length;
-    return isList ? [{ line: i + 1, words: sentencesOf(text).join(" "), as: "people" }] : [];
+    return isList && !offered.has(i + 1) ? [{ line: i + 1, words: sentencesOf(text).join(" "), as: "people" }] : [];
   });
 }

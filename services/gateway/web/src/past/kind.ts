@@ -4,6 +4,7 @@ import { matterOf } from "../sheets/matter";
 import { type Key, t } from "../words";
 import type { Answer } from "./guess";
 import { type Decided, hasTotals, otherBody } from "./meeting";
+import { type Terms, isException } from "./terms";
 
 export type KindAnswer = Partial<Pick<Decided, "kind" | "how" | "hearing">>;
 
@@ -34,4 +35,18 @@ export const hasVotes = (d: Decided): boolean => hasTotals(d) || d.how === "name
 export function withKind(d: Decided, answer: KindAnswer): Decided {
   const passes = answer.how || (d.line > 0 && !d.outcome && !hasVotes(d));
   return { ...d, ...answer, outcome: passes ? "adopted" : d.outcome, line: 0 };
+}
+
+export const isUnclear = (d: Decided): boolean => d.doubts.some((why) => why !== "DOUBT_MORE_VOTES_THAN_PEOPLE");
+
+// withAnswer applies a person's answer to what was read in a passage. The decision stays to be checked if its words say
+// more than that answer and the meeting's answers do.
+export function withAnswer(found: Decided, answer: Partial<Decided>, terms: Terms): Decided {
+  const answered = { ...found, ...answer };
+  if (answer.how) return { ...answered, outcome: "adopted", line: 0 };
+
+  const isLeftOpen = isUnclear(found) || hasVotes(found);
+  const outcome = answer.outcome ?? (found.outcome || (isLeftOpen ? "" : "adopted"));
+  const isSettled = outcome === (answer.outcome ?? "adopted") && !isException(found, terms);
+  return { ...answered, outcome, line: isSettled ? 0 : found.line };
 }

@@ -90,18 +90,29 @@ export interface Point {
   line: number;
 }
 
-// Unused is a part of the document that is in no field. `as` says what it may be.
-export interface Unused {
+export interface Piece {
   line: number;
   words: string;
+  // The piece has nothing but votes, so it is no part of a decision's wording.
+  onlyVotes?: boolean;
+}
+
+// Unused is a part of the document that is in no field. `as` says what it may be.
+export interface Unused extends Piece {
   as: "" | "decision" | "people";
   // Earlier minutes of the group word a decision alike.
   learnt?: boolean;
-  // A suggested decision that rests on weak signs. It has no mark, and can be chosen like any sentence.
+  // A suggested decision that rests on weak signs. It is listed apart from the others.
   quiet?: boolean;
   // The further sentences of a suggested decision.
-  pieces?: { line: number; words: string }[];
+  pieces?: Piece[];
+  // The title of the item in which a suggested decision stands.
+  item?: Piece;
+  // What the document says of a suggested list of people.
+  listedAs?: ListedAs;
 }
+
+export type ListedAs = "present" | "absent" | "excused" | "proxy" | "guests";
 
 export interface Meeting {
   id: string;
@@ -135,6 +146,9 @@ export interface Meeting {
   days: string[];
   // The dates in a document that leaves its day open. Drafts stored by an earlier version lack them.
   offeredDays?: string[];
+  // The hours that a document mentions without stating them plainly.
+  offeredFrom?: string[];
+  offeredUntil?: string[];
 }
 
 export const blank = (): Meeting => ({
@@ -232,6 +246,9 @@ export const keep = (initiative: string, m: Meeting | undefined): Promise<boolea
   writePastMeeting(me.value ?? {}, initiative, m);
 
 export const decisionsOf = (m: Meeting): Decided[] => m.points.flatMap((p) => p.decisions);
+
+// lacksOutcome reports whether an item would be recorded as only discussed.
+export const lacksOutcome = (p: Point): boolean => p.decisions.length === 0 && !p.postponed && !p.approval;
 
 // notesOf falls back on the approval, because an item with nothing in it would pass to the next meeting.
 export const notesOf = ({ notes, approval = "" }: Point): string => notes || approval;

@@ -6,13 +6,13 @@ import { own } from "../typed";
 import { type Key, t } from "../words";
 import type { Draft } from "./draft";
 import { type Meeting, decisionsOf, isRequest } from "./meeting";
-import { type Sentence, withItem } from "./sentence";
+import { type Sentence, passageAt, withItem } from "./sentence";
 import { presences, takeDecision, takePeople } from "./take";
-import { overlaps, sentencesOf } from "./wording";
+import { overlaps, partsOf } from "./wording";
 
 export function Paper({ draft }: { draft: Draft }) {
   const { m } = draft;
-  const lines = useMemo(() => m.text.split("\n").map((text) => ({ text, sentences: sentencesOf(text) })), [m.text]);
+  const lines = useMemo(() => m.text.split("\n").map((text) => ({ text, sentences: partsOf(text) })), [m.text]);
   const lists = new Set(m.people.map((p) => p.line));
 
   return (
@@ -27,7 +27,7 @@ export function Paper({ draft }: { draft: Draft }) {
           const unused = isList ? m.unused.filter((u) => u.line === line && !u.as) : [];
           return (
             sentences[0] && (
-              <div key={line} id={`past-line-${line}`}>
+              <div key={line} id={`past-line-${line}`} class={text.includes("\t") ? "past-cells" : undefined}>
                 {sentences.map((words, k) => (
                   <Choosable key={k} draft={draft} sentence={{ line, words }} />
                 ))}
@@ -80,9 +80,11 @@ function Choosable({ draft, sentence }: { draft: Draft; sentence: Sentence }) {
       {use && <span class="small">{t(use)}</span>}
       {isOpen && (
         <p class="guess-answers">
-          {choice("web/past-use-decision", () => takeDecision(draft, sentence))}
+          {choice("web/past-use-decision", () => takeDecision(draft, passageAt(draft.m, sentence)))}
           {choice("web/past-use-item", () => draft.update((m) => withItem(m, sentence)))}
-          {presences.map(([presence, says]) => choice(says, () => takePeople(draft, [sentence], presence)))}
+          {presences.map(([presence, says]) =>
+            choice(says, () => takePeople(draft, [{ ...sentence, as: "people" }], presence)),
+          )}
         </p>
       )}
       {sending.refused && <Refused sending={sending} />}

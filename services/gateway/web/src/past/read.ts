@@ -6,6 +6,7 @@ import type { Ballot } from "../sheets/vote";
 import {
   type Decided,
   type How,
+  type ListedAs,
   type Meeting,
   type Person,
   type Point,
@@ -142,16 +143,38 @@ export function read(
     sheet: d.sheet ?? "",
     days: isOffer ? [] : days,
     offeredDays: isOffer ? days : [],
+    offeredFrom: d.offeredFrom ?? [],
+    offeredUntil: d.offeredUntil ?? [],
   };
 }
 
+const labels: Record<string, ListedAs> = {
+  LISTED_AS_PRESENT: "present",
+  LISTED_AS_ABSENT: "absent",
+  LISTED_AS_EXCUSED: "excused",
+  LISTED_AS_PROXY: "proxy",
+  LISTED_AS_GUESTS: "guests",
+};
+
 function unusedOf(d: ReadDocumentResponseJson): Unused[] {
   const unused: Unused[] = [];
-  for (const { line = 0, words = "", suggestion, continues, likely } of d.unused ?? []) {
-    const as = suggestions[String(suggestion)] ?? "",
-      first = continues ? unused.findLast((u) => u.as === "decision") : undefined;
-    if (first) first.pieces = [...(first.pieces ?? []), { line, words }];
-    else unused.push({ line, words, as, ...(as === "decision" && !likely && { quiet: true }) });
+  for (const { line = 0, words = "", suggestion, continues, likely, item, onlyVotes, listedAs } of d.unused ?? []) {
+    const piece = { line, words, ...(onlyVotes && { onlyVotes }) };
+    const first = continues ? unused.findLast((u) => u.as === "decision") : undefined;
+    if (first) {
+      first.pieces = [...(first.pieces ?? []), piece];
+      continue;
+    }
+
+    const as = suggestions[String(suggestion)] ?? "";
+    const label = labels[String(listedAs)];
+    unused.push({
+      ...piece,
+      as,
+      ...(as === "decision" && !likely && { quiet: true }),
+      ...(item && { item: { line: item.line ?? 0, words: item.value ?? "" } }),
+      ...(label && { listedAs: label }),
+    });
   }
   return unused;
 }
@@ -198,7 +221,8 @@ function hintIn({ how, words = "", doubts = [] }: GuessedDecisionJson): Decided[
   return /unanim/i.test(words) ? "unanimous" : "agreed";
 }
 
-function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
+// decisionOf converts a decision whose ballots refer to `people`.
+export function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
   const words = x.words ?? "";
 
   return {

@@ -1,12 +1,13 @@
 // The end of a past meeting's notebook: what is still open, and the button that imports the draft as a minutes file.
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { Refusal, ask, groupOf, tell } from "../api";
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { announce } from "../parts/announce";
-import { Button, Field, Form, Notice, type Problems } from "../parts/form";
+import { Button, Field, Form, Notice, type Problems, focusOn } from "../parts/form";
 import { address, go } from "../route";
 import { maxBody } from "../record/requestterms";
-import { over } from "../typed";
+import { over, own } from "../typed";
 import { say, t } from "../words";
 import { looked, minor, unseen } from "./asked";
 import type { Draft } from "./draft";
@@ -19,6 +20,7 @@ import {
   excessVotes,
   keep,
   lacksMembership,
+  lacksOutcome,
   maxMeetingTitle,
   maxPlace,
   maxTitle,
@@ -106,6 +108,7 @@ export function Recording({ draft }: { draft: Draft }) {
 
   return (
     <Form action={t("web/past-record")} label={t("web/past")} check={check} send={send}>
+      <WithoutOutcome draft={draft} />
       <UnknownRoles draft={draft} />
       <Unseen draft={draft} />
       {view.public && (
@@ -124,6 +127,39 @@ export function Recording({ draft }: { draft: Draft }) {
         />
       )}
     </Form>
+  );
+}
+
+// WithoutOutcome names what would be recorded without an outcome, because nothing becomes one unless a person says so.
+function WithoutOutcome({ draft: { m } }: { draft: Draft }) {
+  const items = m.points.flatMap((item, i) => (lacksOutcome(item) ? [{ item, number: i + 1 }] : []));
+  const offers = m.unused.filter((u) => u.as === "decision" && !u.quiet).length;
+  if (items.length === 0 && offers === 0) return null;
+
+  const link = (id: string, label: ComponentChildren) => (
+    <Button look="small" onClick={() => focusOn(id)}>
+      {label}
+    </Button>
+  );
+
+  return (
+    <Notice>
+      {items.length > 0 && (
+        <>
+          <p id="past-no-outcome">{t("web/past-no-outcome", { n: items.length })}</p>
+          <ul class="past-without" aria-labelledby="past-no-outcome">
+            {items.map(({ item, number }) => (
+              <li key={item.id}>{link(`title-${item.id}`, own(item.title) || t("web/past-point", { n: number }))}</li>
+            ))}
+          </ul>
+        </>
+      )}
+      {offers > 0 && (
+        <p>
+          {t("web/past-offers-left", { n: offers })} {link("past-likely", t("web/past-offers-see"))}
+        </p>
+      )}
+    </Notice>
   );
 }
 

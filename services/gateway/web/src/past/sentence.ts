@@ -4,16 +4,16 @@ import {
   type Decided,
   type Meeting,
   type Person,
+  type Piece,
   type Point,
   type Unused,
-  decided,
   decisionsOf,
   member,
   person,
   point,
 } from "./meeting";
 import { namedMembers } from "./read";
-import { contains, overlaps, sentencesOf, withoutMark } from "./wording";
+import { contains, overlaps, partsOf, withoutMark } from "./wording";
 
 export type Presence = "present" | "absent" | "excused";
 
@@ -24,30 +24,6 @@ export interface Sentence {
 
 // leadIn matches the words before the names of a list: a label, or a verb whose capital letter would pass for a name.
 const leadIn = /^[^:]*:|^\W*(?:c'era|era[nv]|mancava|partecipa|interven)\p{L}* /iu;
-
-// labelled returns the sentence under the label that makes the server read its numbers or its names.
-export const labelled = ({ words }: Sentence, use: "decision" | Presence): string =>
-  use === "decision"
-    ? `Decisione: ${withoutMark(words)}`
-    : `Presenti: ${withoutMark(words.replace(leadIn, "").replace(/^ · /, "")).replaceAll(" · ", ", ")}`;
-
-// totalLine matches a line that has one total of a vote and nothing else, and captures its label and its number.
-const totalLine =
-  /^\W*(?:voti )?(favorevoli|a favore|contrari|contro|astenuti|in favou?r|against|abstained)\W+(?:n\. ?)?(\d+|nessuno|none)\W*$/i;
-
-// totalsBelow returns the totals of a vote that follow a sentence, one on each line.
-export function totalsBelow(m: Meeting, { line, words }: Sentence): Sentence[] {
-  const lines = m.text.split("\n"),
-    totals: Sentence[] = [];
-  if (!overlaps(sentencesOf(lines[line - 1] ?? "").at(-1) ?? "", words)) return totals;
-
-  for (let n = line + 1; n <= lines.length; n++) {
-    const [, label, count] = totalLine.exec(lines[n - 1] ?? "") ?? [];
-    if (!label) break;
-    totals.push({ line: n, words: `${label} ${count}` });
-  }
-  return totals;
-}
 
 // peopleIn returns the people that the server read in a sentence. A sentence that is no labelled list adds the members
 // that it names outside brackets and, if the server read nobody, its other runs of capitalised words.
@@ -68,7 +44,7 @@ export function peopleIn({ words }: Sentence, parsed: Meeting, members: Particip
 }
 
 // unreadIn returns the parts of a chosen list that may stand for more people than were taken from it.
-export function unreadIn({ line }: Sentence, parsed: Meeting, taken: Person[]): Unused[] {
+export function unreadIn({ line, listedAs }: Omit<Unused, "as">, parsed: Meeting, taken: Person[]): Unused[] {
   const hasOtherName = (words: string) =>
     (words.replace(leadIn, "").match(/\p{Lu}[\p{L}']+/gu) ?? []).some(
       (word) => !taken.some((p) => contains(p.name, word)),
@@ -76,12 +52,29 @@ export function unreadIn({ line }: Sentence, parsed: Meeting, taken: Person[]): 
 
   return parsed.unused
     .filter((u) => u.as === "people" && (parsed.people.length > 0 || hasOtherName(u.words)))
-    .map((u) => ({ line, words: u.words.replace(/^Presenti: /, ""), as: "people" }));
+    .map(({ words }) => ({ line, words, as: "people", ...(listedAs && { listedAs }) }));
 }
 
-// piecesOf returns the further sentences of the suggested decision that begins with a sentence.
-export const piecesOf = (m: Meeting, { line, words }: Sentence): Sentence[] =>
-  m.unused.find((u) => u.line === line && u.pieces && overlaps(u.words, words))?.pieces ?? [];
+export const piecesOf = (passage: Unused): Piece[] => [passage, ...(passage.pieces ?? [])];
+
+// passageAt returns the suggested decision to which a sentence belongs, or else the sentence alone.
+export function passageAt(m: Meeting, { line, words }: Sentence): Unused {
+  const isSame = (piece: Piece) => piece.line === line && overlaps(piece.words, words);
+  return m.unused.find((u) => u.as === "decision" && piecesOf(u).some(isSame)) ?? { line, words, as: "decision" };
+}
+
+// wordingOf returns the words of a passage without its bare votes, which the decision keeps as numbers.
+export function wordingOf(passage: Unused): string {
+  const pieces = piecesOf(passage);
+  const worded = pieces.some((piece) => !piece.onlyVotes) ? pieces.filter((piece) => !piece.onlyVotes) : pieces;
+  return withoutMark(worded.map((piece) => piece.words).join(" "));
+}
+
+// withoutOffer removes one suggestion, and leaves others with the same words.
+export const withoutOffer = (m: Meeting, offer: Unused): Meeting => ({
+  ...m,
+  unused: m.unused.filter((u) => u !== offer),
+});
 
 // withoutSuggestion removes the suggestions that cover a sentence.
 export const withoutSuggestion = (m: Meeting, { line, words }: Sentence): Meeting => ({
@@ -93,23 +86,23 @@ export const withoutSuggestion = (m: Meeting, { line, words }: Sentence): Meetin
 const attendanceLabel =
   /^\W*(?:\p{L}+ ){0,2}(?:(?:pre|as|ab)sent|apolog|regret|excused|missing|giustificat|scusat|deleg|guest|ospit)/iu;
 
-// suggestedLists returns the suggestions of people that stand on consecutive lines, as lists of at least two. A person
-// can accept such a list with one tap.
-export function suggestedLists(m: Meeting): Sentence[][] {
-  const lines = m.text.split("\n"),
-    lists: Sentence[][] = [];
+// suggestedLists returns the suggestions of people as lists, each of which a person can accept with one tap. The lines
+// under one label form a list, and so do consecutive lines without a label.
+export function suggestedLists(m: Meeting): Unused[][] {
+  const lists: Unused[][] = [];
   for (const suggestion of m.unused.filter((u) => u.as === "people").sort((a, b) => a.line - b.line)) {
-    const list = lists.at(-1),
-      hasLabel = attendanceLabel.test(lines[suggestion.line - 1] ?? ""), // the suggestion itself lacks the label
-      continuesList = list?.at(-1)?.line === suggestion.line - 1 && !hasLabel;
-    if (continuesList) list?.push(suggestion);
+    const { listedAs, line, words } = suggestion;
+    const isAbove = (list: Unused[]) => list.at(-1)?.line === line - 1 && !attendanceLabel.test(words);
+    const list = lists.findLast((one) => one[0]?.listedAs === listedAs && (listedAs || isAbove(one)));
+    if (list) list.push(suggestion);
     else lists.push([suggestion]);
   }
-  return lists.filter((list) => list.length > 1);
+  return lists;
 }
 
-// withPeople adds the people of a sentence, or changes their attendance if the form has them already.
-export function withPeople(m: Meeting, sentence: Sentence, people: Person[], presence: Presence): Meeting {
+// withPeople adds the people of a sentence, or changes their attendance if the form has them already. The label of
+// their list says who gave a proxy or had no vote.
+export function withPeople(m: Meeting, sentence: Unused, people: Person[], presence: Presence): Meeting {
   const isSame = (a: Person, b: Person) => (a.known ? a.known === b.known : a.name === b.name);
   const attending = (p: Person): Person => {
     const written = people.find((q) => isSame(q, p));
@@ -117,11 +110,18 @@ export function withPeople(m: Meeting, sentence: Sentence, people: Person[], pre
 
     // A person whom the sentence itself calls absent stays absent.
     const away = presence !== "present" || written.away;
-    return { ...p, away, excused: presence === "excused" || !!written.excused, proxy: away && p.proxy };
+    return {
+      ...p,
+      away,
+      excused: presence === "excused" || !!written.excused,
+      proxy: away && (p.proxy || sentence.listedAs === "proxy"),
+      ...(!away && sentence.listedAs === "guests" && { guest: true }),
+    };
   };
   const added = people.filter((p) => !m.people.some((q) => isSame(p, q))).map((p) => ({ ...p, line: sentence.line }));
+  const { unused } = m.unused.includes(sentence) ? withoutOffer(m, sentence) : withoutSuggestion(m, sentence);
 
-  return { ...withoutSuggestion(m, sentence), people: [...m.people, ...added].map(attending) };
+  return { ...m, unused, people: [...m.people, ...added].map(attending) };
 }
 
 // pointsWith returns the items of the form with a new one, in the order of the document.
@@ -135,26 +135,24 @@ export function withItem(m: Meeting, sentence: Sentence): Meeting {
   return { ...withoutSuggestion(m, sentence), points: pointsWith(m, item) };
 }
 
-// withDecision adds a sentence as a decision, with the votes that the server read in it. The person chooses the outcome.
-export function withDecision(m: Meeting, sentence: Sentence, parsed: Meeting, pieces: Sentence[] = []): Meeting {
-  const { line, words } = sentence,
-    found = parsed.points.flatMap((p) => p.decisions)[0] ?? decided(),
-    decision: Decided = {
-      ...found,
-      words: [withoutMark(words), ...pieces.map((piece) => piece.words)].join(" "),
-      outcome: "",
-      doubts: [],
-      line,
-      source: line,
-    },
-    item = itemAt(m, line);
+// withDecision adds a passage as a decision, under the item in which it stands.
+export function withDecision(m: Meeting, passage: Unused, found: Decided): Meeting {
+  const { line, item: heading } = passage;
+  const decision = { ...found, words: wordingOf(passage), source: line };
+  const above = heading ? itemTitled(m, heading) : itemAt(m, line);
 
   // An item that is named after its decision takes no other decision.
   const points =
-    item && hasOwnTitle(item)
-      ? m.points.map((p) => (p === item ? { ...p, decisions: [...p.decisions, decision] } : p))
-      : pointsWith(m, { ...point(), line, decisions: [decision] });
-  return { ...withoutSuggestion(m, sentence), points };
+    above && hasOwnTitle(above)
+      ? m.points.map((p) => (p === above ? { ...p, decisions: [...p.decisions, decision] } : p))
+      : pointsWith(m, { ...point(heading?.words), line: heading?.line ?? line, decisions: [decision] });
+  return { ...withoutOffer(m, passage), points };
+}
+
+// itemTitled also finds an item that a person has renamed. Only an agenda in one line needs the title.
+function itemTitled(m: Meeting, { line, words }: Sentence): Point | undefined {
+  const inLine = m.points.filter((p) => p.line === line);
+  return inLine.length > 1 ? inLine.find((p) => p.title === words) : inLine[0];
 }
 
 // headingAt returns the item that begins in a line. After an agenda, a heading repeats the item's title or number.
@@ -198,9 +196,7 @@ export function withTextAsNotes(m: Meeting): Meeting {
 // sentenceAfter returns the sentence that follows a decision and may qualify it, or "" if something else begins there.
 export function sentenceAfter(m: Meeting, { line, words }: Sentence): string {
   const lines = m.text.split("\n");
-  const sentences = [line, line + 1].flatMap((n) =>
-    sentencesOf(lines[n - 1] ?? "").map((words) => ({ line: n, words })),
-  );
+  const sentences = [line, line + 1].flatMap((n) => partsOf(lines[n - 1] ?? "").map((words) => ({ line: n, words })));
   const last = sentences.findLastIndex((sentence) => overlaps(sentence.words, words));
   const next = sentences[last + 1];
   if (last < 0 || !next) return "";

@@ -17,7 +17,8 @@ import { VoteSheet } from "../sheets/vote";
 import { own } from "../typed";
 import { type Key, t, withWords } from "../words";
 import { AttendanceChips, Chips, unlisted } from "./attendance";
-import { isUnclear, outcomes } from "./decision";
+import { outcomes } from "./decision";
+import { isUnclear } from "./kind";
 import type { Draft, Sheet } from "./draft";
 import {
   type Decided,

@@ -1,57 +1,35 @@
 // Puts sentences of the document into the draft, with what the server reads in them.
 import { Refusal, ask } from "../api";
+import type { ReadDocumentRequestJson, ReadDocumentResponseJson } from "../gen/tavolo/api/v1/draft_pb";
 import type { Key } from "../words";
 import type { Draft } from "./draft";
-import {
-  type Decided,
-  type Meeting,
-  type Person,
-  type Unused,
-  decided,
-  decisionsOf,
-  knownIn,
-  point,
-  withDecided,
-} from "./meeting";
-import { read } from "./read";
-import {
-  type Presence,
-  type Sentence,
-  labelled,
-  peopleIn,
-  piecesOf,
-  totalsBelow,
-  unreadIn,
-  withDecision,
-  withPeople,
-  withoutSuggestion,
-} from "./sentence";
-import { isException } from "./terms";
+import { withAnswer } from "./kind";
+import { type Decided, type Unused, knownIn } from "./meeting";
+import { decisionOf, read } from "./read";
+import { type Presence, peopleIn, piecesOf, unreadIn, withDecision, withPeople } from "./sentence";
+import { withoutMark } from "./wording";
 
-async function parse({ workspace, view }: Draft, text: string): Promise<Meeting> {
-  const request = { workspace, initiative: view.initiative?.id ?? "", text };
-  return read(await ask("MinutesService/ReadDocument", request), knownIn(view));
-}
+const parse = ({ workspace, view }: Draft, request: ReadDocumentRequestJson): Promise<ReadDocumentResponseJson> =>
+  ask("MinutesService/ReadDocument", { workspace, initiative: view.initiative?.id ?? "", ...request });
 
-// takeDecision leaves the decision to be checked unless a person has answered for it, and the server read nothing
-// more in it than that answer and the meeting's answers say.
-export async function takeDecision(draft: Draft, sentence: Sentence, answer?: Partial<Decided>): Promise<void> {
+// takeDecision adds a passage as a decision, with what a person has said that it is.
+export async function takeDecision(draft: Draft, passage: Unused, answer?: Partial<Decided>): Promise<void> {
   const { m, terms } = draft;
-  const totals = totalsBelow(m, sentence);
-  const pieces = piecesOf(m, sentence).filter((piece) => !totals.some((total) => total.line === piece.line));
-  const words = [[sentence, ...totals].map((one) => one.words).join(", "), ...pieces.map((one) => one.words)].join(" ");
-  const [found = decided()] = decisionsOf(await parse(draft, labelled({ ...sentence, words }, "decision")));
-
-  const isWithoutGroup = Boolean(answer?.how);
-  const outcome = isWithoutGroup ? "adopted" : (answer?.outcome ?? (found.outcome || (answer ? "adopted" : "")));
-  const isSettled = isWithoutGroup || (outcome === (answer?.outcome ?? "adopted") && !isException(found, terms));
-  const parsed = { ...m, points: [{ ...point(), decisions: [found] }] };
-
-  draft.update((before) => {
-    const after = withDecision(totals.reduce(withoutSuggestion, before), sentence, parsed, pieces);
-    const taken = decisionsOf(after).find(({ id }) => id === found.id) ?? found;
-    return withDecided(after, { ...taken, ...answer, outcome, line: answer && isSettled ? 0 : taken.line });
+  const voters = m.people.filter((p) => !p.away || p.proxy);
+  const { items } = await parse(draft, {
+    readAs: "SUGGESTION_DECISION",
+    text: piecesOf(passage)
+      .map((piece) => withoutMark(piece.words))
+      .join("\n"),
+    voters: voters.map((p) => p.name),
   });
+
+  const found = { ...decisionOf(items?.[0]?.decisions?.[0] ?? {}, voters), line: passage.line };
+  const decision = answer ? withAnswer(found, answer, terms) : found;
+
+  // A second tap on a slow line must not add the passage again.
+  const wasOffered = m.unused.includes(passage);
+  draft.update((now) => (wasOffered && !now.unused.includes(passage) ? now : withDecision(now, passage, decision)));
 }
 
 export const presences: [Presence, Key][] = [
@@ -60,20 +38,23 @@ export const presences: [Presence, Key][] = [
   ["excused", "web/past-use-excused"],
 ];
 
-// takePeople reads each line alone, so that its people keep their line and its descriptions stay with them. The parts
-// of a line that the server could not read stay as a suggestion.
-export async function takePeople(draft: Draft, sentences: Sentence[], presence: Presence): Promise<void> {
-  const lines: [Sentence, Person[], Unused[]][] = [];
-  for (const sentence of sentences) {
-    const parsed = await parse(draft, labelled(sentence, "present"));
-    const people = peopleIn(sentence, parsed, knownIn(draft.view));
-    if (people.length > 0) lines.push([sentence, people, unreadIn(sentence, parsed, people)]);
-  }
+// takePeople adds the people of some lines. The parts of a line that the server could not read stay as a suggestion.
+export async function takePeople(draft: Draft, sentences: Unused[], presence: Presence): Promise<void> {
+  const members = knownIn(draft.view);
+  const text = sentences.map(({ words }) => withoutMark(words).replaceAll(" · ", ", ")).join("\n");
+  const all = read(await parse(draft, { readAs: "SUGGESTION_PEOPLE", text }), members);
+
+  const lines = sentences.flatMap((sentence, i) => {
+    const isInLine = ({ line }: { line: number }) => line === i + 1;
+    const parsed = { ...all, people: all.people.filter(isInLine), unused: all.unused.filter(isInLine) };
+    const people = peopleIn(sentence, parsed, members);
+    return people.length > 0 ? [{ sentence, people, unread: unreadIn(sentence, parsed, people) }] : [];
+  });
   if (lines.length === 0) throw new Refusal({ key: "web/past-no-names" });
 
   draft.update((before) =>
-    lines.reduce((m, [line, people, unread]) => {
-      const after = withPeople(m, line, people, presence);
+    lines.reduce((m, { sentence, people, unread }) => {
+      const after = withPeople(m, sentence, people, presence);
       return { ...after, unused: [...after.unused, ...unread] };
     }, before),
   );

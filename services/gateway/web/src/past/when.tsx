@@ -2,7 +2,7 @@
 import { Field, Notice } from "../parts/form";
 import { A } from "../parts/screen";
 import { address } from "../route";
-import { day, t } from "../words";
+import { type Key, day, t } from "../words";
 import { without } from "./asked";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
@@ -14,6 +14,13 @@ export function When({ draft }: { draft: Draft }) {
   const type = (key: "title" | "day" | "from" | "until" | "place") => (value: string) =>
     put({ ...m, [key]: value, lines: without(m.lines, [key]) });
   const offered = (m.day ? [] : (m.offeredDays ?? [])).map((one): Answer => [day(one), () => type("day")(one)]);
+  const hours = (key: "from" | "until", all: string[] = []) =>
+    (m[key] ? [] : all).map((one): Answer => [one, () => type(key)(one)]);
+  const questions: [about: Key, question: Key, answers: Answer[]][] = [
+    ["web/past-day", "web/past-offered-days", offered],
+    ["web/past-from", "web/past-offered-from", hours("from", m.offeredFrom)],
+    ["web/past-until", "web/past-offered-until", hours("until", m.offeredUntil)],
+  ];
 
   return (
     <section aria-labelledby="past-when">
@@ -37,10 +44,13 @@ export function When({ draft }: { draft: Draft }) {
           </p>
         </Guess>
       )}
-      {offered.length > 0 && (
-        <Guess about={t("web/past-day")} next="past-when" answers={offered}>
-          <p>{t("web/past-offered-days")}</p>
-        </Guess>
+      {questions.map(
+        ([about, question, answers]) =>
+          answers.length > 0 && (
+            <Guess key={about} about={t(about)} next="past-when" answers={answers}>
+              <p>{t(question)}</p>
+            </Guess>
+          ),
       )}
       {twin && (
         <Notice>

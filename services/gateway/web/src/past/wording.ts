@@ -30,6 +30,13 @@ export function sentencesOf(line: string): string[] {
   return starts.map((start, i) => text.slice(start, starts[i + 1]).trim());
 }
 
+// partsOf splits a line like sentencesOf, and also keeps the cells of a table's row apart.
+export const partsOf = (line: string): string[] =>
+  line
+    .split(line.trimStart().startsWith("|") ? "|" : "\t")
+    .flatMap(sentencesOf)
+    .filter((part) => part !== "");
+
 // withoutMark removes the number, bullet or heading mark at the start of a line.
 export const withoutMark = (line: string): string =>
   line.replace(/^[\s#*•–-]*(?:(?:punto|item)\s+\d+[\s.):–-]*|\d{1,2}[.)]\s*)?/i, "").trim();

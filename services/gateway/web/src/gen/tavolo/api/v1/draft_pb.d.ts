@@ -64,6 +64,20 @@ export declare type ReadDocumentRequestJson = {
    * @generated from field: string day = 7;
    */
   day?: string;
+
+  /**
+   * What a person has said that `text` is: one decision, or one list of people. Unset: a whole document.
+   *
+   * @generated from field: tavolo.api.v1.Suggestion read_as = 300;
+   */
+  readAs?: SuggestionJson;
+
+  /**
+   * Only for a decision: the names of the people who can have voted. The response has them as `people`, in this order.
+   *
+   * @generated from field: repeated string voters = 301;
+   */
+  voters?: string[];
 };
 
 /**
@@ -116,7 +130,7 @@ export declare type ReadDocumentResponseJson = {
   title?: GuessJson;
 
   /**
-   * People, in the order of the document.
+   * People, in the order of the document. Empty unless the whole attendance was understood; `unused` then offers it.
    *
    * @generated from field: repeated tavolo.api.v1.GuessedPerson people = 7;
    */
@@ -130,7 +144,8 @@ export declare type ReadDocumentResponseJson = {
   present?: number;
 
   /**
-   * The agenda.
+   * The agenda. Its items have decisions only for a spreadsheet, a minutes file or `read_as`. The decisions of any other
+   * document are offered in `unused`.
    *
    * @generated from field: repeated tavolo.api.v1.GuessedItem items = 9;
    */
@@ -165,6 +180,20 @@ export declare type ReadDocumentResponseJson = {
    * @generated from field: repeated string days = 13;
    */
   days?: string[];
+
+  /**
+   * If `from` is unset: the hours at which the session may have begun, as hh:mm.
+   *
+   * @generated from field: repeated string offered_from = 300;
+   */
+  offeredFrom?: string[];
+
+  /**
+   * If `until` is unset: the hours at which the session may have ended, as hh:mm.
+   *
+   * @generated from field: repeated string offered_until = 301;
+   */
+  offeredUntil?: string[];
 };
 
 /**
@@ -202,12 +231,33 @@ export declare type UnusedTextJson = {
   continues?: boolean;
 
   /**
-   * Only for a decision, and the same for all its pieces: its words say that the meeting decided or voted. The other
+   * Only for a decision, and the same for all its pieces: its words speak of deciding, voting or asking. The other
    * suggestions rest on weaker signs.
    *
    * @generated from field: bool likely = 131;
    */
   likely?: boolean;
+
+  /**
+   * Only for the first piece of a decision: the title of the agenda item in which it stands. Unset: not known.
+   *
+   * @generated from field: tavolo.api.v1.Guess item = 300;
+   */
+  item?: GuessJson;
+
+  /**
+   * Only for a decision: the piece has nothing but votes, so it is no part of the decision's wording.
+   *
+   * @generated from field: bool only_votes = 301;
+   */
+  onlyVotes?: boolean;
+
+  /**
+   * Only for people: what the label of their list says about them.
+   *
+   * @generated from field: tavolo.api.v1.ListedAs listed_as = 302;
+   */
+  listedAs?: ListedAsJson;
 };
 
 /**
@@ -455,6 +505,13 @@ export declare type GuessedBallotJson = {
    */
   choice?: ChoiceJson;
 };
+
+/**
+ * ListedAs is what the label of a list says about its people.
+ *
+ * @generated from enum tavolo.api.v1.ListedAs
+ */
+export declare type ListedAsJson = "LISTED_AS_UNSPECIFIED" | "LISTED_AS_PRESENT" | "LISTED_AS_ABSENT" | "LISTED_AS_EXCUSED" | "LISTED_AS_PROXY" | "LISTED_AS_GUESTS";
 
 /**
  * Suggestion is what an unused part of a document may be. It records nothing unless a person takes it.

@@ -1,7 +1,6 @@
 package draft
 
-// A request and a decision of others are outcomes too. They are only ever suggested, and a person says which kind each
-// one is.
+// A request and a decision of others are outcomes too. A person says which kind each one is.
 
 var (
 	// groupRequestPattern matches a request of the meeting itself: "Si chiede al Comune", "The group asks the trust".
@@ -22,17 +21,4 @@ var (
 func reportsRequestOrOutsideDecision(text string) bool {
 	isRequest := groupRequestPattern().MatchString(text) || otherRequestPattern().MatchString(text)
 	return (isRequest || outsideDecisionPattern().MatchString(text)) && !otherDayPattern().MatchString(text)
-}
-
-func (b *draftBuilder) suggestRequests(doc outline) {
-	for _, part := range doc.sections {
-		if part.kind == sectionAttendance || part.kind == sectionAnnex {
-			continue
-		}
-		for _, s := range part.sentences {
-			if reportsRequestOrOutsideDecision(s.text) {
-				b.suggestDecision(s)
-			}
-		}
-	}
 }

@@ -1,13 +1,6 @@
 package draft
 
-import (
-	"cmp"
-	"slices"
-	"strings"
-)
-
-// Decisions can be worded in any way, so suggestions rest on independent signs: wording, the meeting as the subject of
-// an action, and the position of a sentence.
+// This file has the wordings by which passages_signs.go finds what may be a decision.
 
 // resolvingVerbExpr is the part of a pattern that matches the verb of a formal resolution.
 const resolvingVerbExpr = `(?:resolve[ds]|agree[ds]|decide[ds]|deliber(?:a|ato)|decide|deciso|stabilisce)`
@@ -84,6 +77,10 @@ var (
 	// openQuestionPattern matches a question about what the group should do: "Shall we buy a kettle?".
 	openQuestionPattern = lazy(`(?i)\b(?:(?:should|shall|can|will) we|do we want|vogliamo|facciamo|possiamo)\b.*\?\W*$`)
 
+	// resolutionIntroPattern matches a line whose last word introduces a list of resolutions: "L'assemblea DELIBERA".
+	resolutionIntroPattern = lazy(`(?i)\b(?:delibera|decide|stabilisce)\W*$`)
+	// resolutionStartPattern matches the start of a resolution in an Italian list: "di approvare" (to approve).
+	resolutionStartPattern = lazy(`^\W*[dD]i (?:non )?\p{Ll}+r(?:e|si)\b`)
 	// resolutionClausePattern matches the start of a clause of a resolution: "b) That the clerk write", "Di aprire".
 	resolutionClausePattern = lazy(`^(?:\(?\w{1,4}[.)]\s*)?(?:That (?:the |an? |all |no |\p{Lu}|\pL+ be )` +
 		`|D[iI] (?i:\pL+[aei]re)\b)`)
@@ -91,6 +88,21 @@ var (
 	// "Resolved as follows:", or "Resolved: a) to buy" with the first clause.
 	clausesIntroPattern = lazy(`(?i)^\W*(?:it was )?` + resolvingVerbExpr + `\W*$|\b` + resolvingVerbExpr +
 		`(?: (?:that|to|di)$|[^.]{0,30}(?::\W*$|\s\(?[ai1][.)] ))`)
+
+	// proposalPattern matches the words that put a proposal, such as "moved" or "motion to".
+	proposalPattern = lazy(`(?i)\b(?:motion(?:ed)? (?:to|was|by|that|made)|made a motion|moved?|moves|proposed|propone)\b`)
+	// procedurePattern matches the words of voting procedure, such as "seconded" or "in favour".
+	procedurePattern = lazy(`(?i)\bsecond(?:ed|s)?\b|\bin favou?r\b|\bai voti\b|\bvotazione\b`)
+	// ballotPattern matches the words which say that people voted, also if the votes are in no form that Tavolo reads.
+	ballotPattern = lazy(`(?i)\b(?:(?:si|hanno|abbiamo)(?: è| sono)? vot\pL+|votiamo|votano|voti|votazione|scrutinio` +
+		`|ballottaggio|alzata di mano|maggioranza|preferenze|vot(?:ed|es)|show of hands|majority|motion|mozione)\b`)
+
+	// decisionTitlePattern matches a title that announces a decision without giving its result: "Approval of the budget".
+	decisionTitlePattern = lazy(`(?i)^\W*(?:(?:approvazione|elezion[ei]|scelta|approval of|election of)\b[^:–-]*|\pL+ approval` +
+		`|(?:\pL+ )?(?:delle )?(?:decision[eis]|delibera|deliberazion[ei]|mozione|votazion[ei]|votes)(?: prese| made| n\. \d+)?)\W*$`)
+	// reportTitlePattern matches the title of an agenda item that only gives information, such as "Treasurer's report".
+	reportTitlePattern = lazy(`(?i)\b(?:reports?|updates?|correspondence|matters arising|announcements|news|comunicazioni` +
+		`|aggiornament[oi]|notizie|e-?mail votes)\b`)
 
 	// commitmentPattern matches a statement of what the group will do: "We will pay", "It will be raised".
 	commitmentPattern = lazy(`(?i)\b(?:we|board|committee|council|club|group)(?:'ll| will| shall| won't|(?: is| are|'re) going to)\b` +
@@ -103,10 +115,6 @@ var (
 
 	// thanksOrReminderPattern matches the Italian verbs "ringrazia" (thanks) and "ricorda" (reminds).
 	thanksOrReminderPattern = lazy(`(?i)\b(?:ringrazi|ricorda)`)
-
-	// unspacedDecidingWordPattern matches words such as "was agreed" in a text whose spaces were removed. A PDF can
-	// have stray spaces inside words.
-	unspacedDecidingWordPattern = lazy(`(?i)approved|approvat|unanim|resolvedth|wasagreed|decided|deciso`)
 
 	// impersonalActionPattern matches an action without a named subject, and captures its verb: "Si sposta la
 	// riunione", "Viene creato un gruppo", "It was proposed that".
@@ -140,248 +148,3 @@ var (
 	candidateVotesPattern = lazy(`^\p{Lu}[\pL'. ]{1,40}?(?:\(.*\))?[\s:,–-]+` +
 		`(?:voti:? )?[1-9]\d{0,2}(?: (?:vot\pL+|preferenze))?\W?$`)
 )
-
-// suggestDecision offers a sentence to the user as a possible decision. It skips a stock phrase such as "vote of
-// thanks", and a sentence that is already known as a decision in its line.
-func (b *draftBuilder) suggestDecision(s sentence) {
-	const maxStockPhrase = 280 // bytes; a longer text says more than the stock phrase
-
-	key := foldedKey(s.text)
-	isOnlyStockPhrase := stockPhrasePattern().MatchString(s.text) && len(s.text) < maxStockPhrase
-	if key == "" || isOnlyStockPhrase {
-		return
-	}
-
-	// Only the latest sentences of the line are compared, so that the time stays linear in a very long paragraph.
-	const maxCompared = 30
-	knownInLine := b.decisionTextsByLine[s.line]
-	recentInLine := knownInLine[max(0, len(knownInLine)-maxCompared):]
-	containsSentence := func(text string) bool { return strings.Contains(foldedKey(text), key) }
-	if slices.Contains(knownInLine, s.text) || slices.ContainsFunc(recentInLine, containsSentence) {
-		return
-	}
-
-	b.decisionTextsByLine[s.line] = append(knownInLine, s.text)
-	delete(b.isHandled, s) // allows the suggestion even if the sentence was already suggested as a list of people
-	b.suggestAs(decisionSuggestion, s)
-}
-
-func (b *draftBuilder) suggestCandidate(doubtful *decisionCandidate) {
-	for _, s := range doubtful.sentences {
-		b.suggestDecision(s)
-	}
-}
-
-func (b *draftBuilder) suggestDecisions(doc outline, meeting meetingGroup) {
-	for _, s := range doc.decisionHints {
-		if len(b.decisionTextsByLine[s.line]) == 0 {
-			b.suggestDecision(s)
-		}
-	}
-
-	b.suggestByWording(doc, meeting)
-	b.suggestRequests(doc)
-	b.suggestElections(doc.allBlocks)
-	b.suggestAnswers(doc.allBlocks)
-	b.suggestContinuations(doc)
-	if !b.isEnglish { // in English minutes, the last sentence of an item is almost never a decision
-		b.suggestItemEndings(doc)
-	}
-}
-
-// suggestContinuations suggests the lines that complete a decision: the rest of a sentence after a line break, and the
-// entries of a list below a line such as "Resolved as follows:".
-func (b *draftBuilder) suggestContinuations(doc outline) {
-	const maxEntries = 8 // for a list below any other decision that ends in ":"; such lists often hold only details
-
-	entriesLeft := 0
-	var firstEntry block
-
-	for i := 1; i < len(doc.allBlocks); i++ {
-		above, below := doc.allBlocks[i-1], doc.allBlocks[i]
-		decisionsAbove, isLineWrapped := b.decisionTextsByLine[above.line], doc.continuesBelow[above.line]
-		aboveEndsInDecision := len(decisionsAbove) > 0 &&
-			strings.HasSuffix(above.text, decisionsAbove[len(decisionsAbove)-1])
-		isEntry := below.kind != blockParagraph || listMarkPattern().MatchString(below.text)
-
-		switch {
-		case len(decisionsAbove) > 0 && clausesIntroPattern().MatchString(above.text):
-			entriesLeft, firstEntry = maxDecisionListLines, below
-		case aboveEndsInDecision && strings.HasSuffix(above.text, ":"):
-			entriesLeft, firstEntry = max(entriesLeft, maxEntries), below
-		case isLineWrapped:
-		case !isEntry, below.kind != firstEntry.kind, len(below.bullet) < len(firstEntry.bullet):
-			entriesLeft = 0
-		}
-
-		isInList := entriesLeft > 0 && below.kind != blockHeading
-		entriesLeft--
-		continuesWrappedDecision := isLineWrapped && aboveEndsInDecision
-		if sentences := below.sentences(); len(sentences) > 0 && (isInList || continuesWrappedDecision) {
-			b.suggestDecision(sentences[0])
-		}
-	}
-}
-
-// suggestByWording suggests each sentence that has a word such as "approved", or says that the meeting does something.
-// It searches all lines, so that it also finds a decision that was mistaken for a heading, a list or an annex.
-func (b *draftBuilder) suggestByWording(doc outline, meeting meetingGroup) {
-	annexLines := map[int]bool{}
-	for _, part := range doc.sections {
-		for _, s := range part.sentences {
-			annexLines[s.line] = part.kind == sectionAnnex
-		}
-	}
-
-	for _, next := range doc.allBlocks {
-		text := cmp.Or(joinFilled(next.cells, ": "), next.text)
-		for _, s := range (block{line: next.line, text: text}).sentences() {
-			p := newPhrase(s.text)
-			isPreamble := preambleWords[p.at(0)] && strings.HasSuffix(s.text, ";") // "Whereas …;"
-			isOnlyTitle := decisionTitlePattern().MatchString(s.text) && len(s.text) <= maxBareHeadingLength &&
-				!statesResult(s.text)
-
-			switch {
-			case isPreamble, isOnlyTitle:
-			case annexLines[s.line]: // annexes quote rules, so they also need a result, a motion or a lone "Approved"
-				if hasDecidingWording(s.text) &&
-					(statesResult(s.text) || proposalPattern().MatchString(s.text) || !mentionsTopic(p)) {
-					b.suggestDecision(s)
-				}
-			case hasDecidingWording(s.text), resolutionClausePattern().MatchString(s.text),
-				commitmentPattern().MatchString(s.text), meetingActs(p, meeting),
-				len(b.decisionTextsByLine[s.line]) > 0 && advicePattern().MatchString(s.text):
-				b.suggestDecision(s)
-			}
-		}
-	}
-}
-
-func hasDecidingWording(text string) bool {
-	wordings := []pattern{
-		decidingWordPattern, conclusionPattern, informalYesNoPattern, appointmentPattern, capitalParticiplePattern,
-	}
-	matchesText := func(wording pattern) bool { return wording().MatchString(text) }
-	withoutSpaces := strings.ReplaceAll(text, " ", "")
-	return slices.ContainsFunc(wordings, matchesText) || unspacedDecidingWordPattern().MatchString(withoutSpaces)
-}
-
-// suggestAnswers suggests informal decisions: a "Yes" or "No" together with the sentence before it, a line such as "New
-// kettle -- yes", and the reply to a question such as "Shall we buy a kettle?".
-func (b *draftBuilder) suggestAnswers(blocks []block) {
-	var previous sentence
-	for _, next := range blocks {
-		for _, s := range next.sentences() {
-			isAboutAttendance := attendanceWordPattern().MatchString(s.text) || strings.Contains(foldedKey(s.text), "quorum")
-			isReply := openQuestionPattern().MatchString(previous.text) && !strings.HasSuffix(s.text, "?")
-
-			switch {
-			case isAboutAttendance, next.kind == blockHeading:
-			case leadingYesNoPattern().MatchString(s.text):
-				b.suggestDecision(previous)
-				b.suggestDecision(s)
-			case isReply, trailingYesNoPattern().MatchString(s.text):
-				b.suggestDecision(s)
-			}
-			previous = s
-		}
-	}
-}
-
-// decisionTitlePattern matches a title that announces a decision without giving its result: "Approval of the budget".
-var decisionTitlePattern = lazy(`(?i)^\W*(?:(?:approvazione|elezion[ei]|scelta|approval of|election of)\b[^:–-]*|\pL+ approval` +
-	`|(?:\pL+ )?(?:delle )?(?:decision[eis]|delibera|deliberazion[ei]|mozione|votes)(?: prese| made| n\. \d+)?)\W*$`)
-
-// meetingActs reports whether a sentence says that the meeting does something, as in "The board instructed …" or the
-// impersonal "It was proposed that …". Verbs that only narrate, such as "discussed", do not count.
-func meetingActs(p phrase, meeting meetingGroup) bool {
-	if match := impersonalActionPattern().FindStringSubmatch(p.text); match != nil {
-		verb := strings.ToLower(match[1] + match[2]) // one of the two groups is empty
-		if !reportingVerbPattern().MatchString(verb) {
-			return true
-		}
-	}
-
-	for i, word := range p.words {
-		start := i
-		if articles[p.at(i-1)] {
-			start--
-		}
-		isListLabel := presentWords[word] && start == i // "Presenti", as opposed to "I presenti"
-		namesGroup := isGroupNoun(word) || meeting.isBody(word)
-		refersToMeeting := namesGroup && meeting.isMeeting(word) && !isListLabel
-		if !refersToMeeting || !isPunctuation(p.at(start-1)) {
-			continue
-		}
-
-		verbIndex := i + 1
-		for canPrecedeActiveVerb(p.at(verbIndex)) {
-			verbIndex++
-		}
-		isVerb := verbIndex < len(p.words) && startsLower(p.textFrom(verbIndex)) && !prepositions[p.at(verbIndex)]
-		if isVerb && !reportingVerbPattern().MatchString(p.at(verbIndex)) {
-			return true
-		}
-	}
-	return false
-}
-
-func canPrecedeActiveVerb(word string) bool {
-	isPassive := auxiliaries[word]&auxPassive != 0
-	return !isPassive && (auxiliaries[word] != 0 || verbModifiers[word] || groupNouns[word])
-}
-
-// suggestElections suggests lines that look like election results. "Ada Riva: 21" must closely follow a hint such as
-// "vote" or "treasurer". "Treasurer: Ann Reed" could be a mere signature, so it also needs a word such as "elected".
-func (b *draftBuilder) suggestElections(blocks []block) {
-	const maxDistance = 4 // blocks between the word and a line, or between two lines
-
-	linesSinceHint, isInElection := maxDistance, false
-	for _, next := range blocks {
-		linesSinceHint++
-		name, _, _ := strings.Cut(next.asSentence().text, ":")
-		isDateOrFooter := months[stringAt(foldedWords(name), 0)] != 0 || pageFooterPattern().MatchString(next.text)
-		hasNameAndVotes := candidateVotesPattern().MatchString(next.asSentence().text) && leadingName(name) != ""
-		isCandidate := hasNameAndVotes && !isDateOrFooter
-
-		isElected := isInElection && electedOfficerPattern().MatchString(next.text)
-		if (isCandidate || isElected) && linesSinceHint <= maxDistance {
-			b.suggestDecision(next.asSentence())
-			linesSinceHint = 0
-		} else if electionHintPattern().MatchString(next.text) {
-			continuesElection := isInElection && linesSinceHint <= maxDistance
-			isInElection = continuesElection || electionPattern().MatchString(next.text)
-			linesSinceHint = 0
-		}
-	}
-}
-
-// suggestItemEndings suggests the last sentence of each agenda item in which no decision was found, because a decision
-// in unusual words mostly stands at the end of its item. It skips reports and sentence fragments.
-func (b *draftBuilder) suggestItemEndings(doc outline) {
-	const minWords = 5 // fewer words are a signature or a note
-
-	lastSentenceByItem, hasDecision := map[int]sentence{}, map[int]bool{}
-	for _, part := range doc.sections {
-		if part.kind != sectionDiscussion {
-			continue
-		}
-
-		for _, s := range part.sentences {
-			hasDecision[part.item] = hasDecision[part.item] || len(b.decisionTextsByLine[s.line]) > 0
-			isBoilerplate := meetingEndPattern().MatchString(s.text) || pageFooterPattern().MatchString(s.text) ||
-				thanksOrReminderPattern().MatchString(s.text)
-			if wordCount(s.text) >= minWords && !isBoilerplate {
-				lastSentenceByItem[part.item] = s
-			}
-		}
-	}
-
-	for item, title := range doc.items {
-		last := lastSentenceByItem[item]
-		mayHaveMissedDecision := !hasDecision[item] && !reportTitlePattern().MatchString(title.text)
-		if mayHaveMissedDecision && !startsLower(last.text) && !b.isHandled[last] {
-			b.suggestDecision(last)
-		}
-	}
-}

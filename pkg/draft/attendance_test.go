@@ -1,0 +1,73 @@
+package draft_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+func TestAttendance_IsOfferedWholeIfAnyLineIsUnclear(t *testing.T) {
+	t.Parallel()
+
+	for text, want := range map[string][]string{
+		"Presenti: Ada Riva, Leo Dini, la Caposala\nAssenti: Pia Conti": {
+			"PRESENT Ada Riva, Leo Dini, la Caposala", "ABSENT Pia Conti",
+		},
+		"Presenti: Ada Riva, Leo Dini e l'infermiera": {"PRESENT Ada Riva, Leo Dini e l'infermiera"},
+		"Presenti:\n- Ada Riva\n- due operatori del centro\n- Leo Dini": {
+			"PRESENT Ada Riva", "UNSPECIFIED due operatori del centro", "UNSPECIFIED Leo Dini",
+		},
+		"Presenti: Ada Riva, Leo Dini\nUna tirocinante del CSM": {
+			"PRESENT Ada Riva, Leo Dini", "UNSPECIFIED Una tirocinante del CSM",
+		},
+		"Presenti (3): Ada Riva, Leo Dini":                          {"PRESENT Ada Riva, Leo Dini"},
+		"Presenti: 12 persone.\nPresenti: Ada Riva, Leo Dini":       {"PRESENT Ada Riva, Leo Dini"},
+		"Sono presenti Ada Riva e Leo Dini.\nPer delega: Pia Conti": {"PRESENT Ada Riva e Leo Dini.", "PROXY Pia Conti"},
+		"Presenti\tAssenti giustificati\nAlderman Reed\tEva Neri\nUgo Bassi\tLia Tosco": {
+			"EXCUSED Eva Neri", "PRESENT Alderman Reed", "EXCUSED Lia Tosco", "PRESENT Ugo Bassi",
+		},
+		"Nome\tRuolo\tPresente\nAda Riva\tutente\tsì\nLeo Dini\t\tno\n\nPresenti anche: due uditori del quartiere.": {
+			"PRESENT Ada Riva (utente)", "ABSENT Leo Dini", "PRESENT due uditori del quartiere.",
+		},
+	} {
+		parsed := readText(t, opening+text+"\n\nSi comincia a parlare delle feste che il circolo vuole fare durante la prossima estate.")
+
+		var got []string
+		for _, unused := range parsed.Unused {
+			if unused.Suggestion == apiv1.Suggestion_SUGGESTION_PEOPLE {
+				got = append(got, strings.TrimPrefix(unused.ListedAs.String(), "LISTED_AS_")+" "+unused.Words)
+			}
+		}
+		if diff := cmp.Diff(want, got); diff != "" || len(parsed.People) > 0 || parsed.Present > 0 {
+			t.Errorf("%q: got %d people of %d filled in, want none; offers (-want +got):\n%s",
+				text, len(parsed.People), parsed.Present, diff)
+		}
+	}
+}
+
+func TestHeadCount_IsFilledInOnlyIfItCountsEveryone(t *testing.T) {
+	t.Parallel()
+
+	for text, want := range map[string]uint32{
+		"Sono presenti 27 soci.":                              27,
+		"Presenti 2 soci: Ada Riva, Leo Dini":                 0,
+		"Sono presenti 16 soci.\nSono presenti 11 familiari.": 0,
+		"Sono presenti 16 soci (in sala) e 11 familiari.":     0,
+	} {
+		if got := readText(t, opening+text).Present; got != want {
+			t.Errorf("%q: got %d present, want %d", text, got, want)
+		}
+	}
+}
+
+func TestArrival_IsOfferedAndLeavesTheListFilledIn(t *testing.T) {
+	t.Parallel()
+
+	parsed := readText(t, opening+"Presenti: Ada Riva, Leo Dini\n\n1. Gita\nAlle 16 entra Olga Fonte.\nArriva anche Leo Dini.")
+	if got, want := formatAttendance(parsed), "Ada Riva; Leo Dini; ?Alle 16 entra Olga Fonte."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
