@@ -12,14 +12,20 @@ export async function bring(page, file) {
   await page.locator("summary", { hasText: "Il documento" }).waitFor();
 }
 
+// taken waits until the server has read the passages and lists that the test has tapped.
+const taken = (page) =>
+  until("the tapped passages", async () => (await page.locator(".past [aria-busy=true]").count()) === 0);
+
 // previewed returns the role of service users in each decision, once the server has answered.
 export async function previewed(page) {
+  await taken(page);
   await until("the preview", async () => (await page.locator("[data-previewing]").count()) === 0);
   return page.locator(".past-users .role-name").allInnerTexts();
 }
 
 // confirmAll confirms everything that was read from the document and asks for no choice.
 export async function confirmAll(page, tap = (control) => control.click()) {
+  await taken(page);
   const buttons = button(page, /^(È giusto:|Titoli, luogo e ore sono giusti$)/);
   for (let left = await buttons.count(); left > 0; left = await buttons.count()) {
     await tap(buttons.first());
@@ -29,6 +35,7 @@ export async function confirmAll(page, tap = (control) => control.click()) {
 
 // record returns the full id of the recorded meeting. New people belong to the group, unless the test has answered.
 export async function record(page, tap = (control) => control.click()) {
+  await taken(page);
   const unanswered = page.locator("#past-today:not(.is-answered)");
   if (await unanswered.count()) await tap(button(unanswered, "Tutte"));
   await tap(button(page, "Registra l'incontro"));

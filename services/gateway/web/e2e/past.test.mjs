@@ -250,6 +250,7 @@ Sentita la consulta, è stato deciso di cambiare il menù.`);
   await tap(kind("Ha deciso qualcun altro, senza", "Olga Fonte"));
   await tap(kind("Lo decidiamo noi", "Si decide di andare"));
   await tap(kind("Lo chiediamo", "La consulta approva"));
+  await tap(kind("È giusto", "La consulta approva")); // the totals that were read in it
   await tap(kind("Ha deciso qualcun altro, dopo", "Sentita"));
   await look("past-matters");
   await tap(kind("I piani del dipartimento", "Si decide di chiedere"));
@@ -261,7 +262,7 @@ Sentita la consulta, è stato deciso di cambiare il menù.`);
   await confirmAll(page, tap);
   await look("past-kinds-answered");
   const minutes = await finish(tap);
-  assert.equal(taps, 17);
+  assert.equal(taps, 19);
   assert.deepEqual(
     minutes.decisions.map(({ charter }) => charter.matter),
     ["plans", "service", "group", "service", "service"],
@@ -388,7 +389,7 @@ Orto\tPiove.\t`);
   await becomes(titles, "Giornalino,Vacanza,Orto");
   assert.equal(await page.locator(".topic-outcomes > li").count(), 0);
   assert.equal(await page.getByRole("button", { name: "Lidia Monte", exact: true, pressed: true }).count(), 0);
-  assert.equal(await page.getByLabel("Dalle ore").inputValue(), "");
+  assert.equal(await page.getByLabel("Dalle ore", { exact: true }).inputValue(), "");
   await look("past-offers");
 
   await button(page, /^15:00/).click();

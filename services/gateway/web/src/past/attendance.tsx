@@ -133,7 +133,9 @@ export function Attendance({ draft }: { draft: Draft }) {
         </Button>
         <Adding roll={rollOf(draft)} />
       </div>
-      <SuggestedPeople draft={draft} />
+      {suggestedLists(m).map((list) => (
+        <SuggestedPeople key={`${list[0]?.line} ${list[0]?.words}`} draft={draft} list={list} />
+      ))}
       {guesses.length > 0 && (
         <Guess
           isUnseen
@@ -169,30 +171,23 @@ const guessedLists: Record<ListedAs, Key> = {
   guests: "web/past-maybe-guests",
 };
 
-function SuggestedPeople({ draft }: { draft: Draft }) {
-  const { m, put } = draft;
+function SuggestedPeople({ draft, list }: { draft: Draft; list: Unused[] }) {
   const sending = useSending();
-  const answers = (list: Unused[]): Answer[] => [
+  const words = list.map((sentence) => sentence.words).join(" · ");
+  const listedAs = list[0]?.listedAs;
+  const answers: Answer[] = [
     ...presences.map(
       ([presence, says]): Answer => [t(says), () => void sending.send(() => takePeople(draft, list, presence))],
     ),
-    [t("web/past-dismiss"), () => put(list.reduce(withoutOffer, m))],
+    [t("web/past-dismiss"), () => draft.put(list.reduce(withoutOffer, draft.m))],
   ];
 
   return (
-    <>
-      {suggestedLists(m).map((list) => {
-        const words = list.map((sentence) => sentence.words).join(" · ");
-        const listedAs = list[0]?.listedAs;
-        return (
-          <Guess isUnseen key={`${list[0]?.line} ${words}`} about={words} next="past-who" answers={answers(list)}>
-            <p>
-              {t(listedAs ? guessedLists[listedAs] : "web/past-maybe-people")} <q>{own(words)}</q>
-            </p>
-          </Guess>
-        );
-      })}
+    <Guess isUnseen about={words} next="past-who" answers={answers}>
+      <p aria-busy={sending.busy}>
+        {t(listedAs ? guessedLists[listedAs] : "web/past-maybe-people")} <q>{own(words)}</q>
+      </p>
       {sending.refused && <Refused sending={sending} />}
-    </>
+    </Guess>
   );
 }

@@ -186,7 +186,7 @@ const signsOfVote = [
   /\b(?:maggioranza|majority|scrutinio|ballottaggio)\b/i,
   /\b(?:(?:ri)?elegg(?:e|ono|iamo)|(?:re)?elects)\b/i,
   /\b(?:voti|votes|\d+ preferenze)\b/i,
-  /\b(?:elezione|election|si vota|votazione)\b.*\b\d{1,3}[,;] \D+\d/i,
+  /\b(?:elezione|election|si vota|votazione)\b.*\b\d{1,3}\b\D*[,;] \D*\d/i,
   /\b\d+ (a|to) \d+ \1 \d+\b/i,
 ];
 
