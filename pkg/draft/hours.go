@@ -36,9 +36,10 @@ var (
 	// startWordPattern matches a word that announces the start, such as "inizio" or "opened".
 	startWordPattern = lazy(`(?i)\b(?:inizi|apert|apre|cominci|open|start|beg[aiu]n|commenc)`)
 	// meetingStartPattern matches the words that open a meeting, such as "la seduta è aperta" or "called to order".
-	meetingStartPattern = lazy(`(?i)\b(?:seduta|riunione|assemblea|incontro|lavori|meeting)\s+(?:(?:è|viene|si|ha|hanno|was|is)\s+)?` +
-		`(?:inizi|apert|apr[eo]|cominci|opened|started|began|commenced)|\bto order\b` +
-		`|\b(?:apert[oai]|apre|aprono|inizia(?:no)?|inizio a\pL*|comincia) (?:(?:la|l'|i)\s?)?(?:seduta|riunione|assemblea|incontro|lavori)`)
+	meetingStartPattern = lazy(`(?i)\b(?:seduta|riunione|assemblea|incontro|lavori|meeting)\s+` +
+		`(?:(?:è|viene|si|ha|hanno|was|is)\s+)?(?:inizi|apert|apr[eo]|cominci|opened|started|began|commenced)|\bto order\b` +
+		`|\b(?:apert[oai]|apre|aprono|inizia(?:no)?|inizio a\pL*|comincia) (?:(?:la|l'|i)\s?)?` +
+		`(?:seduta|riunione|assemblea|incontro|lavori)`)
 	// meetingEndPattern matches the words that close a meeting, such as "meeting adjourned" or "la seduta è tolta".
 	meetingEndPattern = lazy(`(?i)\b(?:seduta|riunione|assemblea|incontro|lavori|meeting)\s+(?:(?:è|viene|si|was|is)\s+)?` +
 		`(?:tolta|sciolt|termin|chiu[ds]|conclu[ds]|scioglie|ended|closed|adjourned)` +
@@ -147,7 +148,9 @@ func withPlainness(hours []statedHour, isPlain bool) []statedHour {
 // findHours returns the times in a sentence. An English "7:10" is not plain, because it can be in the morning or in the
 // evening. Nor is a time at night, which mostly means the afternoon.
 func (b *draftBuilder) findHours(s sentence) (hours []statedHour) {
-	for _, at := range introducedHourPattern().FindAllStringSubmatchIndex(s.text, -1) {
+	const maxNumbers = 20 // bounds the work for a text without full stops
+
+	for _, at := range introducedHourPattern().FindAllStringIndex(s.text, maxNumbers) {
 		match := introducedHourPattern().FindStringSubmatch(s.text[at[0]:at[1]])
 		hour, minutes, meridiem := stringAt(match, 2), stringAt(match, 3), stringAt(match, 4)
 		value := formatTime(hour, minutes, meridiem)

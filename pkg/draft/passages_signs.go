@@ -137,10 +137,7 @@ func markElections(parts []textPart) {
 	sinceHint, isInElection := maxDistance, false
 	for i, part := range parts {
 		sinceHint++
-		line := part.block.asSentence().text
-		name, _, _ := strings.Cut(line, ":")
-		isDateOrFooter := months[stringAt(foldedWords(name), 0)] != 0 || pageFooterPattern().MatchString(line)
-		isCandidate := candidateVotesPattern().MatchString(line) && leadingName(name) != "" && !isDateOrFooter
+		isCandidate := len(part.block.text) <= maxHeading && namesCandidate(part.block.asSentence().text)
 		isElected := isInElection && electedOfficerPattern().MatchString(part.text)
 
 		switch {
@@ -153,6 +150,12 @@ func markElections(parts []textPart) {
 			sinceHint = 0
 		}
 	}
+}
+
+func namesCandidate(line string) bool {
+	name, _, _ := strings.Cut(line, ":")
+	isDateOrFooter := months[stringAt(foldedWords(name), 0)] != 0 || pageFooterPattern().MatchString(line)
+	return candidateVotesPattern().MatchString(line) && leadingName(name) != "" && !isDateOrFooter
 }
 
 // markAnswers marks informal decisions: a "Yes" or "No" together with the sentence before it, a line such as "New
@@ -194,7 +197,7 @@ func markContinuations(doc outline, parts []textPart) {
 			resolutionStartPattern().MatchString(below.text)
 
 		switch {
-		case isMarked && (clausesIntroPattern().MatchString(above.block.text) || resolutionIntroPattern().MatchString(above.text)):
+		case isMarked && introducesClauses(above):
 			entriesLeft, firstEntry, listStrength = maxDecisionListLines, below, above.strength
 		case isMarked && strings.HasSuffix(above.text, ":"):
 			entriesLeft, firstEntry, listStrength = max(entriesLeft, maxEntries), below, above.strength
@@ -212,6 +215,10 @@ func markContinuations(doc outline, parts []textPart) {
 		}
 		entriesLeft--
 	}
+}
+
+func introducesClauses(part textPart) bool {
+	return clausesIntroPattern().MatchString(part.block.text) || resolutionIntroPattern().MatchString(part.text)
 }
 
 // markProposals adds to each bare result, such as "Carried.", the text that it refers to. That is the nearest proposal

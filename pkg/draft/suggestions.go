@@ -25,7 +25,8 @@ var (
 	anyHourPattern = lazy(`(?i)\b` + clockExpr)
 
 	// attendanceWordPattern matches a word for attending or missing a meeting, such as "present" or "apologies".
-	attendanceWordPattern = lazy(`(?i)\b(?:(?:pre|as)sent[ei]?|presenza d\pL+|presenze|partecipa(?:no|nt[ei]|to|van?o?)?|con la partecipazione|intervenuti|absent` +
+	attendanceWordPattern = lazy(`(?i)\b(?:(?:pre|as)sent[ei]?|presenza d\pL+|presenze` +
+		`|partecipa(?:no|nt[ei]|to|van?o?)?|con la partecipazione|intervenuti|absent` +
 		`|absence|attend\pL+|apologies|regrets|guests?|participants|roll call)\b`)
 )
 

@@ -11,7 +11,8 @@ import (
 // This file suggests the lines outside the attendance lists that may name people who were there.
 
 // arrivalPattern matches the words with which minutes note that a person comes in.
-var arrivalPattern = lazy(`(?i)\b(?:entra(?:no)?|arriva(?:no)?|si unisc\pL+|sopraggiung\pL+|arrive[ds]|join(?:ed|s) the meeting)\b`)
+var arrivalPattern = lazy(`(?i)\b(?:entra(?:no)?|arriva(?:no)?|si unisc\pL+|sopraggiung\pL+` +
+	`|arrive[ds]|join(?:ed|s) the meeting)\b`)
 
 func (b *draftBuilder) suggestPeople(doc outline) {
 	b.suggestPeopleAfterLists(doc)
