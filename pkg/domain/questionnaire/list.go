@@ -52,6 +52,8 @@ const (
 	NameColumnMissing ListFault = "no-name-column"
 	// HeadingTwice means that two headings fit the same kind of column equally well. Name and Found are these headings.
 	HeadingTwice ListFault = "heading-twice"
+	// PartOfResidents means that the only heading about residents may count a part of them. Found is that heading.
+	PartOfResidents ListFault = "part-of-residents"
 )
 
 // ListProblem describes an invalid row in an uploaded list of organisations.
@@ -87,30 +89,47 @@ var knownHeadings = []struct {
 	{addressColumn, regexp.MustCompile(`email|^mail|^indirizzo(mail|diposta)|^postaelettronica$`)},
 	{addressColumn, regexp.MustCompile(`^(posta|pec|indirizzopec)`)},
 	{addressColumn, regexp.MustCompile(`^(indirizzo|address)`)},
-	{residentsColumn, regexp.MustCompile(`resident[is]|abitanti|popolazione|population|inhabitants`)},
+	{residentsColumn, allResidentsPattern},
+	{residentsColumn, regexp.MustCompile(residentsExpr)},
 	{servesAreaColumn, regexp.MustCompile(`^(haun|serveun|servesa?)?territor`)},
 	{regionColumn, regexp.MustCompile(`^region`)},
 	// This matches only a whole heading, because "Nome direttore" is not the organisation's name.
 	{nameColumn, regexp.MustCompile(`^(nome|name|denominazione|ragionesociale)$|^((nome|denominazione)(del|dell|della)?` +
 		`|nameof(the)?)?(dipartiment[oi](disalutementale)?|dsm|organizzazion[ei]|ent[ei]|aziend[ae](sanitari[ae])?` +
 		`|struttur[ae]|associazion[ei]|(department|organi[sz]ation)(s|name)?)$`)},
+	{nameColumn, otherOrganisationPattern},
 }
+
+const residentsExpr = `(resident[eis]|abitanti|popolazione|population|inhabitants)`
+
+var (
+	// allResidentsPattern matches "N. residenti al 2025", but not "Residenti minori".
+	allResidentsPattern = regexp.MustCompile(`^(n|nr|num|numero|number|di|of|tot|total[ei]?|bacino)*` + residentsExpr +
+		`+(tot|total[ei]?|al|nel|in|anno|istat|n|servit[ai]|served|diriferimento|(del)?(territorio|bacino))*$`)
+	// otherOrganisationPattern matches a heading that names the organisation only if no better one does.
+	otherOrganisationPattern = regexp.MustCompile(`^(asl|ausl|ulss|asp|asst|csm|servizio|centro|cooperativa|istituto|service)$`)
+	// rowNumberPattern matches the heading of a column that only numbers the rows.
+	rowNumberPattern = regexp.MustCompile(`^(n|nr|num|numero|no|id|cod|codice|code|progressivo)?$`)
+)
 
 // parseHeading returns the kind of column that a heading denotes, or otherColumn. A lower rank means a better match.
 func parseHeading(heading string) (kind columnKind, rank int) {
-	lowerCaseLetters := strings.Map(func(r rune) rune {
-		if unicode.IsLetter(r) {
-			return unicode.ToLower(r)
-		}
-		return -1
-	}, heading)
-
+	letters := lowerCaseLetters(heading)
 	for i, known := range knownHeadings {
-		if known.pattern.MatchString(lowerCaseLetters) {
+		if known.pattern.MatchString(letters) {
 			return known.kind, i
 		}
 	}
 	return otherColumn, 0
+}
+
+func lowerCaseLetters(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, text)
 }
 
 // ReadList parses a spreadsheet of organisations to survey. Columns are recognized by their headings, which may come
@@ -127,7 +146,14 @@ func ReadList(rows [][]string) (organisations []Listed, problems []ListProblem) 
 		}
 	}
 
-	hasOnlyNames := !slices.ContainsFunc(rows[headingRow+1:], func(row []string) bool { return countFilled(row) > 1 })
+	hasOnlyName := func(row []string) bool {
+		organisation, fault, _ := readRow(row, columns)
+		return fault == "" && organisation == Listed{Name: organisation.Name, WithoutTerritory: true} &&
+			!slices.ContainsFunc(row, func(cell string) bool { return yesOrNo(cell) != "" })
+	}
+	hasOnlyNames := !slices.ContainsFunc(rows[headingRow+1:], func(row []string) bool {
+		return countFilled(row) > 0 && !hasOnlyName(row)
+	})
 	seenNames := map[string]bool{}
 	for i, row := range rows {
 		if i <= headingRow || countFilled(row) == 0 {
@@ -141,7 +167,7 @@ func ReadList(rows [][]string) (organisations []Listed, problems []ListProblem) 
 			continue
 		}
 		kindAsHeading, _ := parseHeading(organisation.Name)
-		if fault == "" && countFilled(row) == 1 && (!hasOnlyNames || kindAsHeading == nameColumn) {
+		if hasOnlyName(row) && (!hasOnlyNames || kindAsHeading == nameColumn) {
 			fault = OnlyName
 		}
 		if fault == "" && seenNames[normalizedName] {
@@ -230,10 +256,30 @@ func readHeadings(row []string) ([]columnKind, *ListProblem) {
 		}
 	}
 
-	if !slices.Contains(columns, nameColumn) {
+	if names := slices.Index(columns, nameColumn); names < 0 || mayNamePeople(row, columns, names) {
 		return nil, &ListProblem{Fault: NameColumnMissing}
 	}
+	if i := slices.Index(columns, residentsColumn); i >= 0 && !allResidentsPattern.MatchString(lowerCaseLetters(row[i])) {
+		return nil, &ListProblem{Found: row[i], Fault: PartOfResidents}
+	}
 	return columns, nil
+}
+
+// mayNamePeople reports whether a column "Nome" may have the contact persons, because another column may have their
+// organisations: an unknown one before it, or one such as "ASL".
+func mayNamePeople(headings []string, columns []columnKind, names int) bool {
+	if heading := lowerCaseLetters(headings[names]); heading != "nome" && heading != "name" {
+		return false
+	}
+
+	for i, heading := range headings {
+		letters := lowerCaseLetters(heading)
+		isUnknownBefore := i < names && columns[i] == otherColumn && !rowNumberPattern.MatchString(letters)
+		if isUnknownBefore || otherOrganisationPattern.MatchString(letters) {
+			return true
+		}
+	}
+	return false
 }
 
 // readRow parses one spreadsheet row into an organisation. columns is empty if the table has no headings. An error in

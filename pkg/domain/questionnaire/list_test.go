@@ -105,6 +105,11 @@ func TestReadList_RefusesDoubtfulHeadingsAndNotes(t *testing.T) {
 	for text, want := range map[string]questionnaire.ListProblem{
 		"Elenco\nNome direttore|E-mail|Regione\nAda Riva||Umbria": {Row: 1, Fault: questionnaire.NameColumnMissing},
 		"Nome|Dipartimento\nAda Riva|DSM A":                       {Name: "Nome", Found: "Dipartimento", Fault: questionnaire.HeadingTwice},
+		"ASL|Nome|Email\nRoma 1|Ada Riva|a@example.it":            {Fault: questionnaire.NameColumnMissing},
+		"Nome|Email|Servizio\nAda Riva|a@example.it|SPDC":         {Fault: questionnaire.NameColumnMissing},
+		"Presidio|Nome|Email\nNord|Ada Riva|a@example.it":         {Fault: questionnaire.NameColumnMissing},
+		"Ente|Residenti minori|Totale\nDSM A|8|90":                {Found: "Residenti minori", Fault: questionnaire.PartOfResidents},
+		"Ente|Residenti|Note\nDSM A|8|\nFonte: ISTAT||agg. 2025":  {Row: 2, Name: "Fonte: ISTAT", Fault: questionnaire.OnlyName},
 		"Ente|Residenti 2024|Residenti 2025\nDSM A|8|9": {
 			Name: "Residenti 2024", Found: "Residenti 2025", Fault: questionnaire.HeadingTwice,
 		},

@@ -27,6 +27,7 @@ var listErrorKeys = map[questionnaire.ListFault]string{
 	questionnaire.ResidentsMissing: "page/list-no-residents", questionnaire.UnknownCell: "page/list-unknown",
 	questionnaire.NameHasAddress: "page/list-name-address", questionnaire.OnlyName: "page/list-only-name",
 	questionnaire.NameColumnMissing: "page/list-no-name-column", questionnaire.HeadingTwice: "page/list-heading-twice",
+	questionnaire.PartOfResidents: "page/list-part-of-residents",
 }
 
 // maxListLines is the length, with empty lines, above which a list is refused without reading it.
