@@ -64,29 +64,31 @@ func splitPlainly(line, separator string) []string {
 }
 
 // findSeparator returns the separator that occurs in the most lines, outside quotation marks. In a tie, the tab wins
-// over the semicolon, and both over the comma. Names have commas too, so a comma must occur in more than half the lines.
+// over the semicolon, and both over the comma. Names and titles have commas too, so a comma must occur in more than half
+// the lines, and also more often than a separator that is in more than half of them.
 func findSeparator(text string) string {
-	var lines, withTab, withSemicolon, withComma int
-	for line := range strings.Lines(quotedPattern.ReplaceAllString(text, `""`)) {
+	text = quotedPattern.ReplaceAllString(text, `""`)
+
+	lines, linesWith := 0, map[string]int{}
+	for line := range strings.Lines(text) {
 		if line != "\n" {
 			lines++
 		}
-		if strings.Contains(line, "\t") {
-			withTab++
-		}
-		if strings.Contains(line, ";") {
-			withSemicolon++
-		}
-		if strings.Contains(line, ",") {
-			withComma++
+		for _, separator := range []string{"\t", ";", ","} {
+			if strings.Contains(line, separator) {
+				linesWith[separator]++
+			}
 		}
 	}
 
-	switch {
-	case withComma > max(withTab, withSemicolon, lines/2):
-		return ","
-	case withSemicolon > withTab:
-		return ";"
+	best := "\t"
+	if linesWith[";"] > linesWith["\t"] {
+		best = ";"
 	}
-	return "\t"
+
+	isOutnumbered := linesWith[best] > lines/2 && strings.Count(text, best) >= strings.Count(text, ",")
+	if linesWith[","] > max(linesWith[best], lines/2) && !isOutnumbered {
+		return ","
+	}
+	return best
 }
