@@ -23,6 +23,13 @@ func (b *draftBuilder) withdrawPartialAttendance(doc outline) {
 		b.draft.People = nil
 		b.draft.Present = 0
 	}
+
+	isSuggested := b.linesOfSuggestedPeople()
+	for _, s := range b.headCounts {
+		if b.draft.Present == 0 && !isSuggested[s.line] {
+			b.suggestPeopleIn(s)
+		}
+	}
 }
 
 // hasUnreadName reports whether a list has a name that was taken for the description of the person before it.

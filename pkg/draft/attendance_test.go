@@ -23,9 +23,16 @@ func TestAttendance_IsOfferedWholeIfAnyLineIsUnclear(t *testing.T) {
 		"Presenti: Ada Riva, Leo Dini\nUna tirocinante del CSM": {
 			"PRESENT Ada Riva, Leo Dini", "UNSPECIFIED Una tirocinante del CSM",
 		},
-		"Presenti (3): Ada Riva, Leo Dini":                          {"PRESENT Ada Riva, Leo Dini"},
-		"Presenti: 12 persone.\nPresenti: Ada Riva, Leo Dini":       {"PRESENT Ada Riva, Leo Dini"},
-		"Sono presenti Ada Riva e Leo Dini.\nPer delega: Pia Conti": {"PRESENT Ada Riva e Leo Dini.", "PROXY Pia Conti"},
+		"Docenti: Ada Riva, Leo Dini\nSono presenti inoltre: Pia Conti": {"UNSPECIFIED Docenti: Ada Riva, Leo Dini", "PRESENT Pia Conti"},
+		"Presenti: Ada Riva, Leo Dini\n\nSi collega da casa Pia Conti.": {
+			"PRESENT Ada Riva, Leo Dini", "UNSPECIFIED Si collega da casa Pia Conti.",
+		},
+		"Presiede Pia Conti.\nPresenti: Ada Riva, Leo Dini":                              {"UNSPECIFIED Presiede Pia Conti.", "PRESENT Ada Riva, Leo Dini"},
+		"C'eravamo io, Ada, Leo e Pia.":                                                  {"UNSPECIFIED C'eravamo io, Ada, Leo e Pia."},
+		"Inizio ore 10\tFine ore 11\nPresenti\tAssenti\nAda Riva, la Caposala\tLeo Dini": {"ABSENT Leo Dini", "PRESENT Ada Riva, la Caposala"},
+		"Presenti (3): Ada Riva, Leo Dini":                                               {"PRESENT Ada Riva, Leo Dini"},
+		"Presenti: 12 persone.\nPresenti: Ada Riva, Leo Dini":                            {"UNSPECIFIED Presenti: 12 persone.", "PRESENT Ada Riva, Leo Dini"},
+		"Sono presenti Ada Riva e Leo Dini.\nPer delega: Pia Conti":                      {"PRESENT Ada Riva e Leo Dini.", "PROXY Pia Conti"},
 		"Presenti\tAssenti giustificati\nAlderman Reed\tEva Neri\nUgo Bassi\tLia Tosco": {
 			"EXCUSED Eva Neri", "PRESENT Alderman Reed", "EXCUSED Lia Tosco", "PRESENT Ugo Bassi",
 		},
@@ -45,6 +52,18 @@ func TestAttendance_IsOfferedWholeIfAnyLineIsUnclear(t *testing.T) {
 			t.Errorf("%q: got %d people of %d filled in, want none; offers (-want +got):\n%s",
 				text, len(parsed.People), parsed.Present, diff)
 		}
+	}
+}
+
+func TestAttendance_InTwoHalvesOfATableIsRead(t *testing.T) {
+	t.Parallel()
+
+	parsed := readText(t, opening+"All'appello dei componenti del comitato, fatto dalla presidente in apertura dei lavori, risultano:\n"+
+		"N.\tCognome e nome\tPres.\tAss.\tN.\tCognome e nome\tPres.\tAss.\t\n"+
+		"1\tRiva Ada\tX\t\t3\tConti Pia\t\tX\t\n2\tDini Leo\tX\t\t\t\t\t\t")
+	got := formatDraft(&apiv1.ReadDocumentResponse{People: parsed.People})
+	if want := "- Riva Ada\n- Conti Pia, away\n- Dini Leo\n"; got != want {
+		t.Errorf("got %q and suggestions %v, want %q", got, parsed.Unused, want)
 	}
 }
 

@@ -18,6 +18,7 @@ type draftBuilder struct {
 	// filledEntries has the offers that replace the draft's people if those turn out not to be all.
 	filledEntries   []*apiv1.UnusedText
 	hasUnreadPeople bool
+	headCounts      []sentence // the sentences that give a number of people
 
 	voteParts map[int][]textPart // the votes in each table of people, by the line of its headings
 

@@ -52,6 +52,7 @@ func suggestLastWord(decision *apiv1.GuessedDecision, text string) {
 func setVotes(decision *apiv1.GuessedDecision, found votes, p phrase) {
 	// "Agreed" means that everyone was in favour, so a unanimous rejection does not count as agreed.
 	isAgreed := claimsUnanimity(p) && decision.Outcome == adopted
+	hasDissent := mentionsDissent(p) || (findChoices(p) != nil && limitsUnanimity(p))
 
 	switch {
 	case len(found.counts) == 0 && len(found.votersByChoice[choiceFor]) > 0 && !found.unclear:
@@ -65,18 +66,22 @@ func setVotes(decision *apiv1.GuessedDecision, found votes, p phrase) {
 		} else if p.hasAny("dei votanti") && !found.mentions(choiceAbstain) { // "of those who voted"
 			decision.Tally.AbstainUnknown = true
 		}
-	case isAgreed:
+	case isAgreed && !hasDissent:
 		decision.How = apiv1.HowDecided_HOW_DECIDED_AGREED
-	case ballotPattern().MatchString(p.text), mentionsDissent(p):
+	case ballotPattern().MatchString(p.text), hasDissent:
 		decision.How = apiv1.HowDecided_HOW_DECIDED_COUNTED
 	}
 }
 
-// mentionsDissent ignores "contro" and "against", which mostly have a topic after them.
-func mentionsDissent(p phrase) bool {
-	return slices.ContainsFunc(findChoiceWords(p), func(word choiceWord) bool {
-		return word.choice != choiceFor && p.at(word.index) != "contro" && p.at(word.index) != "against"
+// findChoices ignores "contro" and "against", which mostly have a topic after them.
+func findChoices(p phrase) []choiceWord {
+	return slices.DeleteFunc(findChoiceWords(p), func(word choiceWord) bool {
+		return p.at(word.index) == "contro" || p.at(word.index) == "against"
 	})
+}
+
+func mentionsDissent(p phrase) bool {
+	return slices.ContainsFunc(findChoices(p), func(word choiceWord) bool { return word.choice != choiceFor })
 }
 
 // leadingVerbPattern matches a verb before the names of a list, whose capital letter would pass for a name.

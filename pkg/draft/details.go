@@ -155,6 +155,7 @@ func (b *draftBuilder) readHeadCount(opening []sentence) {
 		match := headCountPattern().FindStringSubmatch(s.text)
 		if count, ok := parseNumber(stringAt(match, 1) + stringAt(match, 2)); ok && count > 1 { // one group is empty
 			counts = append(counts, count)
+			b.headCounts = append(b.headCounts, s)
 		}
 	}
 

@@ -19,7 +19,7 @@ var (
 		`|at|from|to|until|time|start|end|around|about)\b|(?:19|20)\d\d,|[-–])[:\s]*(?:(?:le|ore|h\.?)\s*)*` + clockExpr + `\b`)
 	// hourRangePattern matches a start time and an end time, such as "from 18:00 to 20:00".
 	hourRangePattern = lazy(`(?i)\b(?:d?alle|ore|ora|orario|from|time|h)\b[.:]?\s*(?:ore\s+)?` + clockExpr +
-		`\s*(?:(?:e chiusa )?alle|-|–|to|until)\s*(?:ore\s+)?` + clockExpr + `\b`)
+		`\s*(?:(?:e chiusa |fino )?alle|-|–|to|until)\s*(?:ore\s+)?` + clockExpr + `\b`)
 	// hourMentionPattern matches a sign that a text gives a time of day, such as "alle" or "6 pm".
 	hourMentionPattern = lazy(`(?i)\b(?:ore|alle|dalle|inizi\w*)\b|\d\s*[ap]\.?m\b|\d:\d\d`)
 	// hourWordPattern matches the Italian words after which even a bare number is a time.
@@ -47,9 +47,16 @@ var (
 	// nextMeetingPattern matches the rest of a sentence from where it turns to the next meeting.
 	nextMeetingPattern = lazy(`(?i)\b(?:prossim|aggiorna|riconvoca|next\b|until\b).*`)
 
+	// otherActPattern matches an opening or closing verb that is no act of this meeting, because it is in the future or
+	// the subjunctive, or has an object: "inizierà", "che termini", "chiude il bar".
+	otherActPattern = lazy(`(?i)\b(?:inizi|cominc|termin|apr|chiud|conclud)(?:[ei]r(?:à|anno|ebbe)|i\b|ino\b)` +
+		`|\b(?:assemblea|riunione|seduta|incontro) (?:apre|chiude|inizia|termina|conclude) (?:il|lo|le|gli|un[oa]?) `)
+	// untilPattern matches the words before an hour at which something ends.
+	untilPattern = lazy(`(?i)\b(?:fino|sino|entro)(?: a?lle)?\s*$`)
+
 	// reservationPattern matches a word which shows that an hour may be planned, rough, or that of something else.
-	reservationPattern = lazy(`(?i)\b(?:convocat|indett|previst|programmat|fissat|anzich|invece|circa|verso|ritard|dopo\b` +
-		`|entra|esce|arriv|lascia|sospe|ripre|pausa|pubblico|mezz|quarto\b|meno\b|e (?:\d|dieci|venti|trenta|quaranta)` +
+	reservationPattern = lazy(`(?i)\b(?:convocat|desert|prima convocazione|indett|previst|programmat|fissat|anzich|invece|circa|verso|ritard|dopo\b` +
+		`|entra|esce|arriv|lascia|sospe|ripre|pausa|pubblico|mezz|quarto\b|meno\b|propo[nr]|decid|chied|d'ora|dal mese` +
 		`|sera\b|pomeriggio|schedul|planned|around|about|approx|late\b|to allow|public|session|reconven|resum|break)`)
 )
 
@@ -57,6 +64,7 @@ var (
 type statedHour struct {
 	*apiv1.Guess
 	isPlain bool
+	isEnd   bool // it follows a word such as "until"
 	// inAfternoon is the time twelve hours later, if that may be meant.
 	inAfternoon string
 }
@@ -108,7 +116,7 @@ func (b *draftBuilder) findStartAndEnd(s sentence, isInOpening bool) (starts, en
 	opens, closes := meetingStartPattern().MatchString(s.text), meetingEndPattern().MatchString(s.text)
 	endLabel := endLabelPattern().FindStringIndex(s.text)
 	isEndLine := endLabel != nil && endLabel[0] == 0
-	if !isInOpening && !opens && !closes && !isEndLine {
+	if (!isInOpening && !opens && !closes && !isEndLine) || otherActPattern().MatchString(s.text) {
 		return nil, nil
 	}
 
@@ -121,12 +129,14 @@ func (b *draftBuilder) findStartAndEnd(s sentence, isInOpening bool) (starts, en
 	switch {
 	case isSpan:
 		return withPlainness(hours[:1], isSure && statesStart), withPlainness(hours[1:], isSure && statesStart)
+	case len(hours) == 1 && hours[0].isEnd && !closes:
+		return nil, withPlainness(hours, false)
 	case len(hours) > 1 && (closes || endLabel != nil):
 		return withPlainness(hours[:len(hours)-1], false), withPlainness(hours[1:], false)
 	case closes || isEndLine:
 		return nil, withPlainness(hours, isSure)
 	case statesStart || startWordPattern().MatchString(s.text) || meetingWordPattern().MatchString(s.text):
-		return withPlainness(hours, isSure && statesStart), nil
+		return withPlainness(hours, isSure && statesStart && isInOpening), nil
 	}
 	return nil, nil
 }
@@ -163,16 +173,23 @@ func (b *draftBuilder) findHours(s sentence) (hours []statedHour) {
 			continue
 		}
 
-		stated := statedHour{Guess: newGuess(value, s)}
+		isEnd := untilPattern().MatchString(s.text[:at[0]]) || strings.EqualFold(match[1], "until")
+		stated := statedHour{Guess: newGuess(value, s), isEnd: isEnd}
 		if isEarly := value < "07:00" || (b.isEnglish && value < "12:00"); isEarly && meridiem == "" && hour[0] != '0' {
 			stated.inAfternoon = formatTime(hour, minutes, "pm")
 		}
 
 		isMidnight := hour == "12" && strings.HasPrefix(strings.ToLower(meridiem), "a")
-		stated.isPlain = stated.inAfternoon == "" && !isMidnight && value >= "06:00"
+		lacksMinutes := minutes == "" && startsWithNumber(s.text[at[1]:]) // "19 e quindici", "17 30"
+		stated.isPlain = stated.inAfternoon == "" && !isMidnight && !lacksMinutes && value >= "06:00"
 		hours = append(hours, stated)
 	}
 	return hours
+}
+
+func startsWithNumber(text string) bool {
+	word, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimSpace(text), "e "), " ")
+	return isNumber(word)
 }
 
 // chooseHour returns either the one hour that the document states, or the hours to choose from.

@@ -138,10 +138,17 @@ func (b *draftBuilder) isListOfMeeting(list *section) bool {
 		words = words[max(0, labelStart):]
 	}
 
+	followsOthers := len(b.draft.People) == 0 && list.presence == present && additionWords.anyIn(words)
+	if followsOthers { // "Sono presenti inoltre:" shows that an earlier list was not recognized
+		return false
+	}
+
 	isUnexpected := func(word string) bool { return !isLabelWord(word) && !isNumber(word) && !extraLabelWords[word] }
 	return !slices.ContainsFunc(words, isUnexpected) &&
 		!phrase{words: words}.hasAny("to present", "non voting") // these labels introduce speakers or observers
 }
+
+var additionWords = newWordSet("inoltre anche altresi also")
 
 // extraLabelWords are further words allowed in the label of an attendance list: "those present", "apologies sent". They
 // are not in labelFillers, because parseLabel would then mistake too many sentences for labels.

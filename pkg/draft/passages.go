@@ -95,6 +95,10 @@ func (p *passage) isContinuedBy(next textPart) bool {
 		return true
 	case next.isBareResult(): // "Carried." twice in a row reports two motions
 		return !p.hasResult || len(stated) == 0
+	case p.decides && totals.isEmpty() && findVerbs(words) == nil && len(findChoices(words)) > 0: // "Longo è contrario."
+		return true
+	case p.isPutToVote() && next.line == last.line && !ballotPattern().MatchString(next.text) && totals.isEmpty():
+		return true
 	case next.block.kind == blockRow && last.block.kind == blockRow && next.line != last.line:
 		return false
 	case resolutionIntroPattern().MatchString(next.text): // "Con 8 voti favorevoli" above "DELIBERA"

@@ -29,6 +29,21 @@ func TestPassage_IsOfferedOnceAndNeverFilledIn(t *testing.T) {
 			want: []string{"Gita > Si vota: 5 per il mare, 2 per la montagna. [counted] unspecified"},
 		},
 		{
+			name: "dissent in the next sentence",
+			body: wordText("Punto 1: Gita", "Si decide di andare al lago. Dini è contrario."),
+			want: []string{"Gita > Si decide di andare al lago. Dini è contrario. [counted] adopted"},
+		},
+		{
+			name: "everyone but one in favour",
+			body: wordText("Punto 1: Gita", "Si decide di andare al lago. Favorevoli tutti tranne Dini."),
+			want: []string{"Gita > Si decide di andare al lago. Favorevoli tutti tranne Dini. [counted] unspecified"},
+		},
+		{
+			name: "a vote and its result in one cell",
+			body: wordTable("Argomento | Decisione", "Pranzo | Votazione: 4 lasagne, 2 risotto. Si fanno le lasagne."),
+			want: []string{"Pranzo > Votazione: 4 lasagne, 2 risotto. Si fanno le lasagne. [counted] unspecified"},
+		},
+		{
 			name: "a request where a title would be",
 			body: wordText("1. Si chiede al Comune una pensilina"),
 			want: []string{"Si chiede al Comune una pensilina > Si chiede al Comune una pensilina [unspecified] unspecified"},

@@ -124,7 +124,8 @@ func statedOutcomes(p phrase) (stated []eventv1.Outcome, decides bool) {
 }
 
 func everyoneAgrees(p phrase) bool {
-	return p.hasAny("tutti d accordo", "tutte d accordo", "d accordo tutti", "ok per tutti", "all agreed", "everyone agreed")
+	return p.hasAny("tutti d accordo", "tutte d accordo", "d accordo tutti", "ok per tutti", "tutti favorevoli",
+		"tutte favorevoli", "favorevoli tutti", "bene a tutti", "all agreed", "everyone agreed", "all in favour")
 }
 
 func claimsUnanimity(p phrase) bool {

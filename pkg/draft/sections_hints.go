@@ -88,7 +88,7 @@ func looksLikeListEntry(b block, isDirectlyBelow bool) bool {
 	}
 
 	continuesList := isDirectlyBelow && isNameList(afterLabel(b.text), allowOneWord)
-	isSentence := strings.HasSuffix(b.text, ".") && proseWordPattern().MatchString(b.text)
+	isSentence := strings.HasSuffix(b.text, ".") && proseWordPattern().MatchString(b.text) // see suggestUnlisted
 	isShortEntry := wordCount(b.text) <= maxListLineWords && !isSentence && (hasName(b.text) || continuesList)
 	isCommaList := b.kind != blockRow && hasCommaList(b.text)
 	return isShortEntry || isCommaList || isMostlyNames(b.text)

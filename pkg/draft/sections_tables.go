@@ -21,7 +21,11 @@ func (o *outliner) takeTable(statedPresence presence) {
 	for end < len(o.blocks) && o.blocks[end].kind == blockRow && !o.blocks[end].afterGap {
 		end++
 	}
-	rows := o.blocks[:end]
+	// Rows with the day or the hours may stand above the headings "Presenti | Assenti".
+	if labels := slices.IndexFunc(o.blocks[:end], hasSeveralLabels); labels > 0 {
+		end = labels
+	}
+	rows := unfoldHalves(o.blocks[:end])
 	o.blocks = o.blocks[end:]
 
 	if lists := listsByColumn(rows); lists != nil {
@@ -42,6 +46,34 @@ func (o *outliner) takeTable(statedPresence presence) {
 		statedPresence = o.takeRow(row, topicColumn, statedPresence)
 	}
 	o.item = itemAbove // the text below a table does not continue its last row
+}
+
+func hasSeveralLabels(row block) bool {
+	return !hasNameColumn(row.cells) && listsByColumn([]block{row}) != nil
+}
+
+// unfoldHalves turns a table of people whose columns are repeated side by side into one with a row for each person.
+func unfoldHalves(rows []block) []block {
+	headings := rows[0].cells
+	for lastString(headings) == "" && len(headings) > 0 {
+		headings = headings[:len(headings)-1]
+	}
+
+	half := len(headings) / 2
+	if !hasNameColumn(headings) || !slices.Equal(headings[:half], headings[half:]) {
+		return rows
+	}
+
+	var unfolded []block
+	for i, row := range rows {
+		left := row.cells[:min(half, len(row.cells))]
+		for side, cells := range [][]string{left, row.cells[len(left):]} {
+			if countFilled(cells) > 0 && (i > 0 || side == 0) {
+				unfolded = append(unfolded, block{kind: blockRow, line: row.line, cells: cells, text: joinFilled(cells, " ")})
+			}
+		}
+	}
+	return unfolded
 }
 
 func (o *outliner) takeTableOfPeople(rows []block, statedPresence presence) bool {

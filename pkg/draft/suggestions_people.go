@@ -10,9 +10,9 @@ import (
 
 // This file suggests the lines outside the attendance lists that may name people who were there.
 
-// arrivalPattern matches the words with which minutes note that a person comes in.
-var arrivalPattern = lazy(`(?i)\b(?:entra(?:no)?|arriva(?:no)?|si unisc\pL+|sopraggiung\pL+` +
-	`|arrive[ds]|join(?:ed|s) the meeting)\b`)
+// takesPartPattern matches the words with which minutes note that a person comes in, or takes part from afar.
+var takesPartPattern = lazy(`(?i)\b(?:entra(?:no)?|arriva(?:no)?|si unisc\pL+|sopraggiung\pL+|assist(?:e|ono)|si collega(?:no)?` +
+	`|collegat[oaie]|in collegamento|da remoto|c'era\pL*|eravamo|arrive[ds]|join(?:ed|s) the meeting)\b`)
 
 func (b *draftBuilder) suggestPeople(doc outline) {
 	b.suggestPeopleAfterLists(doc)
@@ -48,13 +48,17 @@ func (b *draftBuilder) suggestPeople(doc outline) {
 			}
 			return name
 		})
-		if hasName(unknownText) || hasCommaList(unknownText) || b.listsNamesInAnyForm(afterLabel(unknownText)) {
+		item := doc.itemAt(s.line)
+		hasTitle := item != noItem && doc.items[item].line == s.line // as a row of topics does, whose cells are no names
+		mayHaveFirstNames := !hasTitle && !b.isInPassage[s.line]
+		hasFirstNames := hasCommaList(unknownText) || b.listsNamesInAnyForm(afterLabel(unknownText))
+		if hasName(unknownText) || (hasFirstNames && mayHaveFirstNames) {
 			b.suggestPeopleIn(s)
 		}
 	}
 
 	b.suggestListGaps(doc.allBlocks)
-	b.suggestArrivals(doc)
+	b.suggestUnlisted(doc)
 }
 
 func (b *draftBuilder) suggestPeopleAfterLists(doc outline) {
@@ -65,23 +69,48 @@ func (b *draftBuilder) suggestPeopleAfterLists(doc outline) {
 	}
 }
 
-// suggestArrivals suggests the sentences in which someone arrives whom no list names: "Alle 16 entra Olga Fonte".
-func (b *draftBuilder) suggestArrivals(doc outline) {
+// suggestUnlisted suggests the sentences by which someone was there whom no list names: "Alle 16 entra Olga Fonte", and
+// before the first item also "Presiede Olga Fonte" or "Docenti: Olga Fonte, Leo Dini".
+func (b *draftBuilder) suggestUnlisted(doc outline) {
 	isSuggested := b.linesOfSuggestedPeople()
-	isUnlisted := func(name string) bool { return !b.attendance.listedPresent[foldedKey(name)] }
 
 	for _, part := range doc.sections {
 		for _, s := range part.sentences {
-			if part.kind == sectionAttendance || isSuggested[s.line] || !arrivalPattern().MatchString(s.text) {
+			if part.kind == sectionAttendance || isSuggested[s.line] {
 				continue
 			}
 
-			_, afterFirstWord, _ := strings.Cut(b.withoutKnownValues(s.text), " ")
-			if slices.ContainsFunc(fullNamePattern().FindAllString(afterFirstWord, -1), isUnlisted) {
+			takesPart := takesPartPattern().MatchString(s.text)
+			if (takesPart || (part.item == noItem && b.introducesPeople(s.text))) && b.namesUnlisted(s.text) {
 				b.suggestPeopleIn(s)
 			}
 		}
 	}
+}
+
+func (b *draftBuilder) introducesPeople(text string) bool {
+	hasOnlyHeadCount := b.draft.Present > 0 && len(b.draft.People) == 0 // which includes the chair
+	givesOffice := func(statement officeStatement) bool { return !hasOnlyHeadCount && statement.words().MatchString(text) }
+
+	label, names, hasLabel := strings.Cut(text, ":")
+	isDetail := cellLabelPattern().MatchString(label) || placeLabelPattern().MatchString(label) ||
+		topicHeadingPattern().MatchString(label) || meetingWordPattern().MatchString(label) || mentionsVotes(newPhrase(text))
+
+	return slices.ContainsFunc(officeStatements, givesOffice) || (hasLabel && !isDetail && isNameList(names, requireSurname))
+}
+
+// namesUnlisted needs a full name, a title or a list of first names, because a single capitalized word is mostly a place.
+func (b *draftBuilder) namesUnlisted(text string) bool {
+	_, afterFirstWord, _ := strings.Cut(b.withoutKnownValues(text), " ")
+	unlisted := fullNamePattern().ReplaceAllStringFunc(afterFirstWord, func(name string) string {
+		if b.attendance.listedPresent[foldedKey(name)] {
+			return removedWord
+		}
+		return name
+	})
+
+	names, _ := namesInProse(strings.ReplaceAll(unlisted, ",", " ,"))
+	return hasName(unlisted) || len(names) > 2
 }
 
 func (b *draftBuilder) linesOfSuggestedPeople() map[int]bool {

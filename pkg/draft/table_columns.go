@@ -31,7 +31,7 @@ var (
 	// absentWordPattern matches a word for an absence in a column heading or a cell, such as "Absent".
 	absentWordPattern = lazy(`(?i)\bassent[ei]?\b|\babsent\b|giustificat|\bapologies\b`)
 	// presentHeadingPattern matches the heading of an attendance column, such as "Present".
-	presentHeadingPattern = lazy(`(?i)^\W*(?:presen(?:te|ti|za|ze|t)|c'era|attended)\W*$`)
+	presentHeadingPattern = lazy(`(?i)^\W*(?:pres(?:en(?:te|ti|za|ze|t))?|c'era|attended)\W*$`)
 	// presentWordPattern matches the word "present" or "presente" anywhere in a column heading or a cell.
 	presentWordPattern = lazy(`(?i)\bpresent[ei]?\b`)
 	// officeHeadingPattern matches the heading of a column of offices (chair, secretary), such as "Position".
@@ -104,6 +104,10 @@ func (t *tableReader) classify() {
 			return strings.EqualFold(cell, "f") || strings.EqualFold(cell, "c")
 		})
 		c.kind, c.choice = c.classify()
+		followsPresent := len(t.columns) > 0 && t.columns[len(t.columns)-1].kind == columnPresent
+		if followsPresent && cellWord(c.heading) == "ass" { // elsewhere, "Ass." may be an association
+			c.kind = columnAbsent
+		}
 		headingSaysPresent := presentWordPattern().MatchString(c.heading) &&
 			!strings.Contains(foldedKey(c.heading), "non ") // "non presente" means absent
 		if c.kind == columnAbsent && headingSaysPresent { // "Present/Absent"

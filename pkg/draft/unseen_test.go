@@ -321,7 +321,7 @@ Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Br
 * Bilancio
 * Sede
 ? Bilancio > Il bilancio è approvato con il voto contrario di Carlo Neri. [counted] adopted
-? Sede > Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Bruno Sasso che si astiene. [agreed] unspecified
+? Sede > Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Bruno Sasso che si astiene. [counted] unspecified
 `},
 		{"a table of decisions", "a.docx",
 			docx(
