@@ -402,6 +402,32 @@ test("Suggested people under one label form a list, also in the columns of a tab
   assert.deepEqual([taken.people[0]?.proxy, taken.unused.length], [true, 3]);
 });
 
+test("Votes by name become totals if a proxy has no known holder", () => {
+  const people = [{ name: "Gino Bassi" }, { name: "Rita Moro" }, { name: "Nello Ricci", absent: true, byProxy: true }];
+  const ballots = (["CHOICE_FOR", "CHOICE_AGAINST", "CHOICE_FOR"] as const).map((choice, person) => ({
+    person,
+    choice,
+  }));
+  const decisions = [{ words: "Gita", how: "HOW_DECIDED_NAMED" as const, ballots }];
+
+  const m = read({ day: { value: "2026-05-07" }, people, items: [{ decisions }] }, []);
+  assert.deepEqual(decision(m).tally, { for: 2, against: 1, abstain_unknown: true });
+});
+
+test("A holder whom a list of proxies names stays present", () => {
+  const m = { ...blank(), people: [person("Gino Bassi")] };
+  const list = { line: 3, words: "Nello Ricci a Gino Bassi", as: "people", listedAs: "proxy" } as const;
+
+  const { people } = withPeople(m, list, [person("Nello Ricci"), person("Gino Bassi")], "absent");
+  assert.deepEqual(
+    people.map((p) => [p.name, p.away, p.proxy]),
+    [
+      ["Gino Bassi", false, false],
+      ["Nello Ricci", true, true],
+    ],
+  );
+});
+
 test("Each cell of a row can be chosen alone", () => {
   const cells = ["Giornalino", "Mancano i fondi.", "Si decide di uscire.", "Ada scrive."];
   assert.deepEqual(partsOf("Giornalino\tMancano i fondi.\t\tSi decide di uscire. Ada scrive.\t"), cells);

@@ -5,6 +5,7 @@ import { Row } from "../console/row";
 import { announce } from "../parts/announce";
 import { Button, Refused, useSending } from "../parts/form";
 import { Many } from "../parts/many";
+import { Settle } from "../parts/settle";
 import { Fold } from "../preparing/fold";
 import { own } from "../typed";
 import { type Key, t } from "../words";
@@ -65,12 +66,14 @@ function Offers({ draft }: { draft: Draft }) {
         {t("web/past-likely")}
       </h2>
       <p class="hint">{t("web/past-likely-what")}</p>
-      {list(offers.filter((u) => !u.quiet))}
-      {weak.length > 0 && (
-        <Fold id="past-weak" label={t("web/past-weak", { n: weak.length })}>
-          {() => list(weak)}
-        </Fold>
-      )}
+      <Settle by={offers.length}>
+        {list(offers.filter((u) => !u.quiet))}
+        {weak.length > 0 && (
+          <Fold id="past-weak" label={t("web/past-weak", { n: weak.length })}>
+            {() => list(weak)}
+          </Fold>
+        )}
+      </Settle>
     </section>
   );
 }

@@ -2,6 +2,7 @@
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Button, Refused, useSending } from "../parts/form";
 import { enumerate } from "../parts/many";
+import { Settle } from "../parts/settle";
 import { Adding, type Roll } from "../sheets/adding";
 import { PeopleChips } from "../sheets/chips";
 import { own } from "../typed";
@@ -111,6 +112,7 @@ export function Attendance({ draft }: { draft: Draft }) {
   const { view, m, put, open } = draft;
   const present = presentIn(m);
   const guesses = guessesAboutPeople(m);
+  const lists = suggestedLists(m);
   const withoutSide = present.filter((p) => !p.side && mayStateSide(p) && !isVisitor(m, p));
   const isCurrent = (p: Person) => view.participants?.some((one) => one.participant === p.known && !one.membershipEnd);
   const everyone = () => put({ ...m, people: [...m.people, ...unlisted(draft).filter(isCurrent)] });
@@ -133,9 +135,11 @@ export function Attendance({ draft }: { draft: Draft }) {
         </Button>
         <Adding roll={rollOf(draft)} />
       </div>
-      {suggestedLists(m).map((list) => (
-        <SuggestedPeople key={`${list[0]?.line} ${list[0]?.words}`} draft={draft} list={list} />
-      ))}
+      <Settle by={lists.map((list) => list[0]?.words).join()}>
+        {lists.map((list) => (
+          <SuggestedPeople key={`${list[0]?.line} ${list[0]?.words}`} draft={draft} list={list} />
+        ))}
+      </Settle>
       {guesses.length > 0 && (
         <Guess
           isUnseen

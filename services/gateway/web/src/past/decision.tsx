@@ -71,7 +71,7 @@ export function DecisionRow(props: Props) {
           answers={question.answers}
           others={question.others}
         >
-          {d.line > 0 && <Sequel m={draft.m} after={{ line: d.source, words }} />}
+          {d.line > 0 && !hasVotes(d) && <Sequel m={draft.m} after={{ line: d.source, words }} />}
           <p>{question.text}</p>
         </Guess>
       )}

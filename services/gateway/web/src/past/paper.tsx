@@ -57,6 +57,7 @@ function Choosable({ draft, sentence }: { draft: Draft; sentence: Sentence }) {
   const sending = useSending();
   const button = useRef<HTMLButtonElement>(null);
   const use = usedAs(draft.m, sentence);
+  const isOutcome = use === "web/past-decided" || use === "web/past-state-asked";
 
   const choice = (label: Key, take: () => unknown) => {
     const choose = async () => {
@@ -80,7 +81,7 @@ function Choosable({ draft, sentence }: { draft: Draft; sentence: Sentence }) {
       {use && <span class="small">{t(use)}</span>}
       {isOpen && (
         <p class="guess-answers">
-          {choice("web/past-use-decision", () => takeDecision(draft, passageAt(draft.m, sentence)))}
+          {!isOutcome && choice("web/past-use-decision", () => takeDecision(draft, passageAt(draft.m, sentence)))}
           {choice("web/past-use-item", () => draft.update((m) => withItem(m, sentence)))}
           {presences.map(([presence, says]) =>
             choice(says, () => takePeople(draft, [{ ...sentence, as: "people" }], presence)),

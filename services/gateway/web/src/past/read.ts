@@ -224,10 +224,19 @@ function hintIn({ how, words = "", doubts = [] }: GuessedDecisionJson): Decided[
 // decisionOf converts a decision whose ballots refer to `people`.
 export function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
   const words = x.words ?? "";
+  const ballots = (x.ballots ?? []).map((b) => ({
+    voter: people[b.person ?? 0],
+    choice: choices[String(b.choice)] ?? "for",
+  }));
+
+  // The record has no ballot for a guest, or for a proxy whose holder is unknown. Totals keep their votes.
+  const needsTotals = ballots.some(({ voter }) => voter?.guest || (voter?.away && !voter.proxyHolder));
+  const total = (choice: Ballot) => ballots.filter((b) => b.choice === choice).length;
+  const totals = { for: `${total("for")}`, against: `${total("against")}`, abstain: `${total("abstain") || ""}` };
 
   return {
     ...decided(words),
-    how: counts[String(x.how)] ?? "",
+    how: needsTotals ? "counted" : (counts[String(x.how)] ?? ""),
     hint: hintIn(x),
     line: x.line ?? 0,
     source: x.line ?? 0,
@@ -235,8 +244,7 @@ export function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
     outcome: outcomes[String(x.outcome)] ?? "",
     ...(x.partialTally && { tally: { for: "", against: "", abstain: "", ...x.partialTally } }),
     ...(x.tally && { tally: typedTotals(x.tally) }),
-    ballots: Object.fromEntries(
-      (x.ballots ?? []).map((b) => [people[b.person ?? 0]?.id ?? "", choices[String(b.choice)] ?? "for"]),
-    ),
+    ...(needsTotals && { tally: totals }),
+    ballots: needsTotals ? {} : Object.fromEntries(ballots.map(({ voter, choice }) => [voter?.id ?? "", choice])),
   };
 }

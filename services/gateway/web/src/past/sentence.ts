@@ -106,7 +106,9 @@ export function withPeople(m: Meeting, sentence: Unused, people: Person[], prese
   const isSame = (a: Person, b: Person) => (a.known ? a.known === b.known : a.name === b.name);
   const attending = (p: Person): Person => {
     const written = people.find((q) => isSame(q, p));
-    if (!written) return p;
+    // A list of proxies also names their holders, who were there.
+    const isHolder = sentence.listedAs === "proxy" && !p.away && m.people.includes(p);
+    if (!written || isHolder) return p;
 
     // A person whom the sentence itself calls absent stays absent.
     const away = presence !== "present" || written.away;
