@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -46,12 +47,20 @@ func ExpectCode(t *testing.T, what, got, want string) {
 	}
 }
 
-// ExpectTexts checks that content has the texts, and none of those that begin with "!".
+// shortNamePattern matches a name so short that a random hash or signature now and then contains it.
+var shortNamePattern = regexp.MustCompile(`^[A-Z][a-z]{2,3}$`)
+
+// ExpectTexts checks that content has the texts, and none of those that begin with "!". A short name counts
+// only as a whole word.
 func ExpectTexts(t *testing.T, what, content string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		text, forbidden := strings.CutPrefix(text, "!")
-		if found := strings.Contains(content, text); found == forbidden {
+		found := strings.Contains(content, text)
+		if found && forbidden && shortNamePattern.MatchString(text) {
+			found = regexp.MustCompile(`(?:^|[^A-Za-z0-9])` + text + `(?:$|[^A-Za-z0-9])`).MatchString(content)
+		}
+		if found == forbidden {
 			t.Errorf("%s has %q: %v, want %v\n%.20000s", what, text, found, !forbidden, content)
 		}
 	}
