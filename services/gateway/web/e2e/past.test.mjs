@@ -117,7 +117,15 @@ La consulta esprime all'unanimità parere favorevole. La scelta spetta al dirett
   await look("past-advice");
   await confirmAll(page);
   assert.deepEqual(await previewed(page), []);
+
+  // On a slow line, the meeting is not recorded without the passage that was just tapped.
+  const line = Promise.withResolvers();
+  await page.route("**/ReadDocument", (route) => line.promise.then(() => route.continue()), { times: 1 });
   await button(page, /^Lo chiediamo/).click();
+  await button(page, "Registra l'incontro").click();
+  await page.getByRole("link", { name: /sta ancora leggendo/ }).waitFor();
+  line.resolve();
+  await rowOf(page, "La consulta esprime").waitFor();
   await button(page, "Registra l'incontro").click();
   await page.getByRole("link", { name: "Scegli che cosa riguarda." }).waitFor();
   await button(page, /^Un servizio/).click();

@@ -28,6 +28,7 @@ import {
   otherBody,
 } from "./meeting";
 import { contraryOutcome, lacksAnswer, preview, usersIn } from "./preview";
+import { isReading } from "./take";
 
 // groupWith asks for a group without its past, except for the meeting of a draft, which may be recorded already.
 export const groupWith = (workspace: string, id: string, draft?: Meeting) => ({
@@ -60,6 +61,7 @@ function problemsOf({ m, preview }: Draft): Problems {
     }
   }
 
+  if (isReading()) problems["past-likely"] = { key: "web/past-still-reading" };
   if (unseen(m) > 0) problems["past-looked"] = { key: "web/past-unseen", with: { n: unseen(m) } };
   return problems;
 }

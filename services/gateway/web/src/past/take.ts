@@ -9,8 +9,19 @@ import { decisionOf, read } from "./read";
 import { type Presence, peopleIn, piecesOf, unreadIn, withDecision, withPeople } from "./sentence";
 import { withoutMark } from "./wording";
 
-const parse = ({ workspace, view }: Draft, request: ReadDocumentRequestJson): Promise<ReadDocumentResponseJson> =>
-  ask("MinutesService/ReadDocument", { workspace, initiative: view.initiative?.id ?? "", ...request });
+let readings = 0;
+
+// isReading reports whether something that a person has tapped is not yet in the draft.
+export const isReading = (): boolean => readings > 0;
+
+async function parse({ workspace, view }: Draft, request: ReadDocumentRequestJson): Promise<ReadDocumentResponseJson> {
+  readings++;
+  try {
+    return await ask("MinutesService/ReadDocument", { workspace, initiative: view.initiative?.id ?? "", ...request });
+  } finally {
+    readings--;
+  }
+}
 
 // takeDecision adds a passage as a decision, with what a person has said that it is.
 export async function takeDecision(draft: Draft, passage: Unused, answer?: Partial<Decided>): Promise<void> {
