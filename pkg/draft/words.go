@@ -57,10 +57,9 @@ func newPhrase(text string) phrase {
 
 func (p phrase) at(i int) string { return stringAt(p.words, i) }
 
-// textBefore, textFrom and textAfter cut the original text at the token with index i, which must exist.
+// textBefore and textFrom cut the original text at the token with index i, which must exist.
 func (p phrase) textBefore(i int) string { return p.text[:p.spans[i][0]] }
 func (p phrase) textFrom(i int) string   { return p.text[p.spans[i][0]:] }
-func (p phrase) textAfter(i int) string  { return p.text[p.spans[i][1]:] }
 
 func (p phrase) hasAny(sequences ...string) bool {
 	joined := " " + strings.Join(p.words, " ") + " "
