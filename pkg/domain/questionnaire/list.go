@@ -105,11 +105,15 @@ const residentsExpr = `(resident[eis]|abitanti|popolazione|population|inhabitant
 var (
 	// allResidentsPattern matches "N. residenti al 2025", but not "Residenti minori".
 	allResidentsPattern = regexp.MustCompile(`^(n|nr|num|numero|number|di|of|tot|total[ei]?|bacino)*` + residentsExpr +
-		`+(tot|total[ei]?|al|nel|in|anno|istat|n|servit[ai]|served|diriferimento|(del)?(territorio|bacino))*$`)
+		`+(tot|total[ei]?|al|nel|in|anno|gennaio|dicembre|dati|fonte|istat|censimento|n|servit[ai]|served|diriferimento` +
+		`|(del)?(territorio|bacino))*$`)
+	// agesPattern matches the ages in a heading such as "Popolazione 0-17" or "Residenti 65+", but no date.
+	agesPattern = regexp.MustCompile(`[<>≥≤+]|(^|\s|\()\d{1,2} ?[-–] ?\d{1,3}($|\s|\))`)
 	// otherOrganisationPattern matches a heading that names the organisation only if no better one does.
-	otherOrganisationPattern = regexp.MustCompile(`^(asl|ausl|ulss|asp|asst|csm|servizio|centro|cooperativa|istituto|service)$`)
-	// rowNumberPattern matches the heading of a column that only numbers the rows.
-	rowNumberPattern = regexp.MustCompile(`^(n|nr|num|numero|no|id|cod|codice|code|progressivo)?$`)
+	otherOrganisationPattern = regexp.MustCompile(`^(asl|ausl|ulss|asp|asst|csm|servizio|centro|cooperativa|istituto|service)` +
+		`(disalutementale|diappartenenza|diriferimento|diurno)?$`)
+	// numberOrPlacePattern matches the heading of a column that only numbers the rows, or says where they are.
+	numberOrPlacePattern = regexp.MustCompile(`^(n|nr|num|numero|no|id|cod|codice|code|progressivo|prov|provincia|città|city)?$`)
 )
 
 // parseHeading returns the kind of column that a heading denotes, or otherColumn. A lower rank means a better match.
@@ -259,10 +263,14 @@ func readHeadings(row []string) ([]columnKind, *ListProblem) {
 	if names := slices.Index(columns, nameColumn); names < 0 || mayNamePeople(row, columns, names) {
 		return nil, &ListProblem{Fault: NameColumnMissing}
 	}
-	if i := slices.Index(columns, residentsColumn); i >= 0 && !allResidentsPattern.MatchString(lowerCaseLetters(row[i])) {
+	if i := slices.Index(columns, residentsColumn); i >= 0 && !countsAllResidents(row[i]) {
 		return nil, &ListProblem{Found: row[i], Fault: PartOfResidents}
 	}
 	return columns, nil
+}
+
+func countsAllResidents(heading string) bool {
+	return allResidentsPattern.MatchString(lowerCaseLetters(heading)) && !agesPattern.MatchString(heading)
 }
 
 // mayNamePeople reports whether a column "Nome" may have the contact persons, because another column may have their
@@ -274,7 +282,7 @@ func mayNamePeople(headings []string, columns []columnKind, names int) bool {
 
 	for i, heading := range headings {
 		letters := lowerCaseLetters(heading)
-		isUnknownBefore := i < names && columns[i] == otherColumn && !rowNumberPattern.MatchString(letters)
+		isUnknownBefore := i < names && columns[i] == otherColumn && !numberOrPlacePattern.MatchString(letters)
 		if isUnknownBefore || otherOrganisationPattern.MatchString(letters) {
 			return true
 		}

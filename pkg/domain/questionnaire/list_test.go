@@ -91,6 +91,8 @@ func TestReadList_TakesOnlyTheOrganisationsName(t *testing.T) {
 	for _, text := range []string{
 		"Dipartimento|Nome direttore|E-mail|N. residenti|Territorio\nDSM A|Ada Riva|a@example.it|9|SI'",
 		"Nome|Cognome|Nome dell'ente|PEC|E-mail referente|Abitanti\nAda|Riva|DSM A|p@example.it|a@example.it|9",
+		"Provincia|Nome|Email|Popolazione residente al 1° gennaio 2025\nPG|DSM A|a@example.it|9",
+		"Ente|Email|Abitanti al 31-12-2024 (dati ISTAT)\nDSM A|a@example.it|9",
 		"Organico|Denominazione|Mail|Popolazione\n40|DSM A|a@example.it|9\n40|Totale complessivo||9",
 	} {
 		if got, problems := questionnaire.ReadList(splitRows(text)); !slices.Equal(got, want) {
@@ -110,6 +112,9 @@ func TestReadList_RefusesDoubtfulHeadingsAndNotes(t *testing.T) {
 		"Presidio|Nome|Email\nNord|Ada Riva|a@example.it":         {Fault: questionnaire.NameColumnMissing},
 		"Ente|Residenti minori|Totale\nDSM A|8|90":                {Found: "Residenti minori", Fault: questionnaire.PartOfResidents},
 		"Ente|Residenti|Note\nDSM A|8|\nFonte: ISTAT||agg. 2025":  {Row: 2, Name: "Fonte: ISTAT", Fault: questionnaire.OnlyName},
+		"Nome|ASL di appartenenza\nAda Riva|Roma 1":               {Fault: questionnaire.NameColumnMissing},
+		"ASL|Centro di salute mentale\nRoma 1|CSM A":              {Name: "ASL", Found: "Centro di salute mentale", Fault: questionnaire.HeadingTwice},
+		"Ente|Popolazione 0-17\nDSM A|8":                          {Found: "Popolazione 0-17", Fault: questionnaire.PartOfResidents},
 		"Ente|Residenti 2024|Residenti 2025\nDSM A|8|9": {
 			Name: "Residenti 2024", Found: "Residenti 2025", Fault: questionnaire.HeadingTwice,
 		},
