@@ -30,9 +30,13 @@ func TestAttendance_IsOfferedWholeIfAnyLineIsUnclear(t *testing.T) {
 		"Presiede Pia Conti.\nPresenti: Ada Riva, Leo Dini":                              {"UNSPECIFIED Presiede Pia Conti.", "PRESENT Ada Riva, Leo Dini"},
 		"C'eravamo io, Ada, Leo e Pia.":                                                  {"UNSPECIFIED C'eravamo io, Ada, Leo e Pia."},
 		"Inizio ore 10\tFine ore 11\nPresenti\tAssenti\nAda Riva, la Caposala\tLeo Dini": {"ABSENT Leo Dini", "PRESENT Ada Riva, la Caposala"},
-		"Presenti (3): Ada Riva, Leo Dini":                                               {"PRESENT Ada Riva, Leo Dini"},
-		"Presenti: 12 persone.\nPresenti: Ada Riva, Leo Dini":                            {"UNSPECIFIED Presenti: 12 persone.", "PRESENT Ada Riva, Leo Dini"},
-		"Sono presenti Ada Riva e Leo Dini.\nPer delega: Pia Conti":                      {"PRESENT Ada Riva e Leo Dini.", "PROXY Pia Conti"},
+		"Presenti: Ada Riva, Leo Dini\nPia Conti si collega da casa.": {
+			"PRESENT Ada Riva, Leo Dini", "UNSPECIFIED Pia Conti si collega da casa.",
+		},
+		"Docenti: Riva, Dini\nSono altresì presenti: Pia Conti":     {"UNSPECIFIED Docenti: Riva, Dini", "PRESENT Pia Conti"},
+		"Presenti (3): Ada Riva, Leo Dini":                          {"PRESENT Ada Riva, Leo Dini"},
+		"Presenti: 12 persone.\nPresenti: Ada Riva, Leo Dini":       {"UNSPECIFIED Presenti: 12 persone.", "PRESENT Ada Riva, Leo Dini"},
+		"Sono presenti Ada Riva e Leo Dini.\nPer delega: Pia Conti": {"PRESENT Ada Riva e Leo Dini.", "PROXY Pia Conti"},
 		"Presenti\tAssenti giustificati\nAlderman Reed\tEva Neri\nUgo Bassi\tLia Tosco": {
 			"EXCUSED Eva Neri", "PRESENT Alderman Reed", "EXCUSED Lia Tosco", "PRESENT Ugo Bassi",
 		},
@@ -58,12 +62,27 @@ func TestAttendance_IsOfferedWholeIfAnyLineIsUnclear(t *testing.T) {
 func TestAttendance_InTwoHalvesOfATableIsRead(t *testing.T) {
 	t.Parallel()
 
-	parsed := readText(t, opening+"All'appello dei componenti del comitato, fatto dalla presidente in apertura dei lavori, risultano:\n"+
-		"N.\tCognome e nome\tPres.\tAss.\tN.\tCognome e nome\tPres.\tAss.\t\n"+
-		"1\tRiva Ada\tX\t\t3\tConti Pia\t\tX\t\n2\tDini Leo\tX\t\t\t\t\t\t")
-	got := formatDraft(&apiv1.ReadDocumentResponse{People: parsed.People})
-	if want := "- Riva Ada\n- Conti Pia, away\n- Dini Leo\n"; got != want {
-		t.Errorf("got %q and suggestions %v, want %q", got, parsed.Unused, want)
+	const intro = "All'appello dei componenti del comitato, fatto dalla presidente in apertura dei lavori, risultano:\n"
+	const rows = "1\tRiva Ada\tX\t\t3\tConti Pia\t\tX\t\n2\tDini Leo\tX\t\t\t\t\t\t"
+
+	for _, half := range []string{"N.\tCognome e nome\tPres.\tAss.\t", "N.\tConsigliere\tP\tA\t"} {
+		parsed := readText(t, opening+intro+half+half+"\n"+rows)
+		got := formatDraft(&apiv1.ReadDocumentResponse{People: parsed.People})
+		if want := "- Riva Ada\n- Conti Pia, away\n- Dini Leo\n"; got != want {
+			t.Errorf("%q: got %q and suggestions %v, want %q", half, got, parsed.Unused, want)
+		}
+	}
+}
+
+func TestAttendance_EndsBeforeTheSentenceAboutTheChair(t *testing.T) {
+	t.Parallel()
+	const want = "- Ada Riva, chair\n- Leo Dini\n- Ugo Serra, away\n"
+
+	for _, chair := range []string{".\nPresiede Ada Riva, e scrive Leo Dini.", "\nPresiede Ada Riva"} {
+		parsed := readText(t, opening+"Presenti: Ada Riva, Leo Dini.\nAssenti: Ugo Serra"+chair)
+		if got := formatDraft(&apiv1.ReadDocumentResponse{People: parsed.People}); got != want {
+			t.Errorf("%q: got %q and suggestions %v, want %q", chair, got, parsed.Unused, want)
+		}
 	}
 }
 

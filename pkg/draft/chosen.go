@@ -52,7 +52,7 @@ func suggestLastWord(decision *apiv1.GuessedDecision, text string) {
 func setVotes(decision *apiv1.GuessedDecision, found votes, p phrase) {
 	// "Agreed" means that everyone was in favour, so a unanimous rejection does not count as agreed.
 	isAgreed := claimsUnanimity(p) && decision.Outcome == adopted
-	hasDissent := mentionsDissent(p) || (findChoices(p) != nil && limitsUnanimity(p))
+	hasDissent := mentionsDissent(p) || (claimsUnanimity(p) && limitsUnanimity(p))
 
 	switch {
 	case len(found.counts) == 0 && len(found.votersByChoice[choiceFor]) > 0 && !found.unclear:
@@ -73,10 +73,11 @@ func setVotes(decision *apiv1.GuessedDecision, found votes, p phrase) {
 	}
 }
 
-// findChoices ignores "contro" and "against", which mostly have a topic after them.
+// findChoices takes "contro" and "against" only after a word for voting, because they mostly have a topic after them.
 func findChoices(p phrase) []choiceWord {
 	return slices.DeleteFunc(findChoiceWords(p), func(word choiceWord) bool {
-		return p.at(word.index) == "contro" || p.at(word.index) == "against"
+		isPreposition := p.at(word.index) == "contro" || p.at(word.index) == "against"
+		return isPreposition && !strings.HasPrefix(p.at(word.index-1), "vot")
 	})
 }
 

@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -51,8 +52,10 @@ var (
 	// the subjunctive, or has an object: "inizierà", "che termini", "chiude il bar".
 	otherActPattern = lazy(`(?i)\b(?:inizi|cominc|termin|apr|chiud|conclud)(?:[ei]r(?:à|anno|ebbe)|i\b|ino\b)` +
 		`|\b(?:assemblea|riunione|seduta|incontro) (?:apre|chiude|inizia|termina|conclude) (?:il|lo|le|gli|un[oa]?) `)
+	// plainClosingPattern matches a sentence that begins or ends with its hour, and so gives no reason or consequence.
+	plainClosingPattern = lazy(`(?i)^\W*(?:alle|ore|at)\b|\d\W*(?:[\pL.]+\W*)?$`)
 	// untilPattern matches the words before an hour at which something ends.
-	untilPattern = lazy(`(?i)\b(?:fino|sino|entro)(?: a?lle)?\s*$`)
+	untilPattern = lazy(`(?i)\b(?:fino|sino|entro|oltre)(?: alle| le)?\s*$`)
 
 	// reservationPattern matches a word which shows that an hour may be planned, rough, or that of something else.
 	reservationPattern = lazy(`(?i)\b(?:convocat|desert|prima convocazione|indett|previst|programmat|fissat|anzich|invece|circa|verso|ritard|dopo\b` +
@@ -134,7 +137,7 @@ func (b *draftBuilder) findStartAndEnd(s sentence, isInOpening bool) (starts, en
 	case len(hours) > 1 && (closes || endLabel != nil):
 		return withPlainness(hours[:len(hours)-1], false), withPlainness(hours[1:], false)
 	case closes || isEndLine:
-		return nil, withPlainness(hours, isSure)
+		return nil, withPlainness(hours, isSure && plainClosingPattern().MatchString(s.text) && !strings.Contains(s.text, " che "))
 	case statesStart || startWordPattern().MatchString(s.text) || meetingWordPattern().MatchString(s.text):
 		return withPlainness(hours, isSure && statesStart && isInOpening), nil
 	}
@@ -180,16 +183,21 @@ func (b *draftBuilder) findHours(s sentence) (hours []statedHour) {
 		}
 
 		isMidnight := hour == "12" && strings.HasPrefix(strings.ToLower(meridiem), "a")
-		lacksMinutes := minutes == "" && startsWithNumber(s.text[at[1]:]) // "19 e quindici", "17 30"
-		stated.isPlain = stated.inAfternoon == "" && !isMidnight && !lacksMinutes && value >= "06:00"
+		stated.isPlain = stated.inAfternoon == "" && !isMidnight && value >= "06:00"
+		if detached, ok := leadingMinutes(s.text[at[1]:]); ok && minutes == "" {
+			stated.Value = formatTime(hour, fmt.Sprintf("%02d", detached), meridiem)
+			stated.isPlain = false
+		}
 		hours = append(hours, stated)
 	}
 	return hours
 }
 
-func startsWithNumber(text string) bool {
-	word, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimSpace(text), "e "), " ")
-	return isNumber(word)
+// leadingMinutes returns the minutes that follow an hour in an unusual way: "19 e quindici", "17 30", "17'30".
+func leadingMinutes(text string) (minutes uint64, ok bool) {
+	word, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimLeft(text, " .:'"), "e "), " ")
+	minutes, ok = parseNumber(word)
+	return minutes, ok && minutes < 60
 }
 
 // chooseHour returns either the one hour that the document states, or the hours to choose from.

@@ -114,7 +114,8 @@ func (p *passage) isContinuedBy(next textPart) bool {
 	case procedurePattern().MatchString(next.text) && !proposalPattern().MatchString(next.text):
 		return !p.hasResult && proposalPattern().MatchString(first.text)
 	case everyoneAgrees(words):
-		return proposalPattern().MatchString(first.text) && len(p.parts) == 1 && !statesResult(first.text)
+		isProposal := proposalPattern().MatchString(first.text) && len(p.parts) == 1 && !statesResult(first.text)
+		return isProposal || (p.decides && limitsUnanimity(words) && findVerbs(words) == nil)
 	case len(stated) > 0: // the result of the vote before it, or of the proposal that it points back to
 		refersBack := proposalNouns.anyIn(words.words) && proposalPattern().MatchString(first.text)
 		return !p.hasResult && (refersBack || (p.isPutToVote() && !totals.isVote()))

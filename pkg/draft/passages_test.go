@@ -44,6 +44,21 @@ func TestPassage_IsOfferedOnceAndNeverFilledIn(t *testing.T) {
 			want: []string{"Pranzo > Votazione: 4 lasagne, 2 risotto. Si fanno le lasagne. [counted] unspecified"},
 		},
 		{
+			name: "a vote against in the next sentence",
+			body: wordText("Punto 1: Bar", "Si decide di aprire il bar. Dini vota contro."),
+			want: []string{"Bar > Si decide di aprire il bar. Dini vota contro. [counted] adopted"},
+		},
+		{
+			name: "nearly everyone in favour",
+			body: wordText("Punto 1: Orto", "Si decide di fare l'orto. Quasi tutti favorevoli."),
+			want: []string{"Orto > Si decide di fare l'orto. Quasi tutti favorevoli. [counted] unspecified"},
+		},
+		{
+			name: "an agreement with an exception",
+			body: wordText("Punto 1: Gita", "Si decide di andare al lago. Tutti d'accordo tranne Dini."),
+			want: []string{"Gita > Si decide di andare al lago. Tutti d'accordo tranne Dini. [counted] unspecified"},
+		},
+		{
 			name: "a request where a title would be",
 			body: wordText("1. Si chiede al Comune una pensilina"),
 			want: []string{"Si chiede al Comune una pensilina > Si chiede al Comune una pensilina [unspecified] unspecified"},

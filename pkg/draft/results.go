@@ -135,5 +135,6 @@ func claimsUnanimity(p phrase) bool {
 
 func limitsUnanimity(p phrase) bool {
 	return p.hasAny("eccezione", "eccetto", "tranne", "salvo", "astiene", "non partecipa", "non tutti", "meno uno",
-		"meno una", "except", "apart from", "abstained", "not all") || nearUnanimityPattern().MatchString(p.text)
+		"meno una", "quasi tutti", "quasi tutte", "almost all", "nearly all", "except",
+		"apart from", "abstained", "not all") || nearUnanimityPattern().MatchString(p.text)
 }

@@ -292,13 +292,22 @@ func looksLikeBodyText(b block) bool {
 	return b.kind == blockBullet || len(b.text) > maxBareHeadingLength || isSentence
 }
 
+var (
+	// fullStopAfterWordPattern matches the end of a sentence, but not that of an initial.
+	fullStopAfterWordPattern = lazy(`(?:\pL\pL|\))\.$`)
+	// officeVerbPattern matches the first word of a sentence such as "Presiede Ada Riva", which would pass for a name.
+	officeVerbPattern = lazy(`(?i)^(?:presiede\pL*|verbalizza|facilita|conduce|modera|coordina|redige|funge|assume|apre)\b`)
+)
+
 // continuesList reports whether the next block is a further line of an attendance list. isFirst is set if the list has
 // no entry yet; previous then has the bullet of the label.
 func continuesList(previous, next block, isFirst bool) bool {
 	isHeadingOrRow := next.kind == blockHeading || next.kind == blockItem || next.kind == blockRow
-	if isHeadingOrRow || agendaLabelPattern().MatchString(next.text) {
+	endsInLabelLine := previous.line == 0 && fullStopAfterWordPattern().MatchString(previous.text)
+	if isHeadingOrRow || endsInLabelLine || agendaLabelPattern().MatchString(next.text) || officeVerbPattern().MatchString(next.text) {
 		return false
 	}
+
 	needsSurname := next.kind == blockParagraph
 	listsPeople := func() bool { return isNameList(next.text, needsSurname) || isCheckedList(next.text) }
 	if isFirst {

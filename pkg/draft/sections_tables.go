@@ -55,12 +55,8 @@ func hasSeveralLabels(row block) bool {
 // unfoldHalves turns a table of people whose columns are repeated side by side into one with a row for each person.
 func unfoldHalves(rows []block) []block {
 	headings := rows[0].cells
-	for lastString(headings) == "" && len(headings) > 0 {
-		headings = headings[:len(headings)-1]
-	}
-
-	half := len(headings) / 2
-	if !hasNameColumn(headings) || !slices.Equal(headings[:half], headings[half:]) {
+	half := 1 + slices.Index(headings[1:], headings[0])
+	if half == 0 || !hasNameColumn(headings) || joinFilled(headings[:half], "\t") != joinFilled(headings[half:], "\t") {
 		return rows
 	}
 
@@ -92,7 +88,7 @@ func (o *outliner) takeTableOfPeople(rows []block, statedPresence presence) bool
 	hasAttendanceWord := o.item == noItem && o.announcesAttendance(rows[:headingRow+1])
 	hasAttendanceLabel := statedPresence != presenceUnstated || hasAttendanceWord
 	startsDocument := o.item == noItem && len(o.sections) == 0
-	if !hasAttendanceLabel && !startsDocument && !slices.ContainsFunc(cells[headingRow], isAttendanceOrVoteHeading) {
+	if !hasAttendanceLabel && !startsDocument && !hasAttendanceOrVoteHeading(cells[headingRow]) {
 		return false
 	}
 

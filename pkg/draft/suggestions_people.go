@@ -12,7 +12,8 @@ import (
 
 // takesPartPattern matches the words with which minutes note that a person comes in, or takes part from afar.
 var takesPartPattern = lazy(`(?i)\b(?:entra(?:no)?|arriva(?:no)?|si unisc\pL+|sopraggiung\pL+|assist(?:e|ono)|si collega(?:no)?` +
-	`|collegat[oaie]|in collegamento|da remoto|c'era\pL*|eravamo|arrive[ds]|join(?:ed|s) the meeting)\b`)
+	`|si aggiung\pL+|raggiung(?:e|ono)|collegat[oaie]|in collegamento|in videochiamata|da remoto` +
+	`|c'era\pL*|eravamo|arrive[ds]|join(?:ed|s) the meeting)\b`)
 
 func (b *draftBuilder) suggestPeople(doc outline) {
 	b.suggestPeopleAfterLists(doc)
@@ -38,7 +39,8 @@ func (b *draftBuilder) suggestPeople(doc outline) {
 			continue // the line is read or suggested already
 		}
 
-		if b.isInPassage[s.line] && !attendanceWordPattern().MatchString(s.text) {
+		isOtherSentence := b.isInPassage[s.line] || officeVerbPattern().MatchString(s.text)
+		if isOtherSentence && !attendanceWordPattern().MatchString(s.text) {
 			continue
 		}
 
@@ -99,18 +101,19 @@ func (b *draftBuilder) introducesPeople(text string) bool {
 	return slices.ContainsFunc(officeStatements, givesOffice) || (hasLabel && !isDetail && isNameList(names, requireSurname))
 }
 
-// namesUnlisted needs a full name, a title or a list of first names, because a single capitalized word is mostly a place.
+// namesUnlisted needs a full name, a title or several names, because a single capitalized word is mostly a place.
 func (b *draftBuilder) namesUnlisted(text string) bool {
-	_, afterFirstWord, _ := strings.Cut(b.withoutKnownValues(text), " ")
-	unlisted := fullNamePattern().ReplaceAllStringFunc(afterFirstWord, func(name string) string {
+	text = takesPartPattern().ReplaceAllString(officeVerbPattern().ReplaceAllString(text, ""), removedWord)
+	unlisted := fullNamePattern().ReplaceAllStringFunc(b.withoutKnownValues(text), func(name string) string {
 		if b.attendance.listedPresent[foldedKey(name)] {
 			return removedWord
 		}
 		return name
 	})
 
-	names, _ := namesInProse(strings.ReplaceAll(unlisted, ",", " ,"))
-	return hasName(unlisted) || len(names) > 2
+	_, afterFirstWord, _ := strings.Cut(unlisted, " ")
+	names, _ := namesInProse(strings.ReplaceAll(afterFirstWord, ",", " ,"))
+	return hasName(unlisted) || len(names) > 1
 }
 
 func (b *draftBuilder) linesOfSuggestedPeople() map[int]bool {

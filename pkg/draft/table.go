@@ -10,10 +10,10 @@ import (
 var (
 	// nameHeadingPattern matches the heading of a column of names, such as "Name" or "Cognome".
 	nameHeadingPattern = lazy(`(?i)^\W*(?:cognome e nome|nome e cognome|nome|cognome|nominativo|componenti|soci[oa]?` +
-		`|iscritt[oaie]|members?|partecipant[ei]s?|chi|person[ae]|name|participant|voter_name|surname|first name` +
+		`|consiglier[ei]|iscritt[oaie]|members?|partecipant[ei]s?|chi|person[ae]|name|participant|voter_name|surname|first name` +
 		`|last name)\W*$`)
 	// memberRolePattern matches a word that can be either the heading of a name column or one person's role: "Member".
-	memberRolePattern = lazy(`(?i)^\W*(?:soci[oa]|iscritt[oa]|member|partecipante|participant)\W*$`)
+	memberRolePattern = lazy(`(?i)^\W*(?:soci[oa]|consigliere|iscritt[oa]|member|partecipante|participant)\W*$`)
 	// detailLabelPattern matches the label of the day, the place or the title in a row above a table, such as "Date".
 	detailLabelPattern = lazy(`(?i)^\W*(giorno|data|day|date|luogo|dove|sede|place|incontro|titolo|title|meeting)\W*$`)
 )

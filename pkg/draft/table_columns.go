@@ -104,8 +104,8 @@ func (t *tableReader) classify() {
 			return strings.EqualFold(cell, "f") || strings.EqualFold(cell, "c")
 		})
 		c.kind, c.choice = c.classify()
-		followsPresent := len(t.columns) > 0 && t.columns[len(t.columns)-1].kind == columnPresent
-		if followsPresent && cellWord(c.heading) == "ass" { // elsewhere, "Ass." may be an association
+		if last := len(t.columns) - 1; last >= 0 && abbreviatesAttendance(t.columns[last].heading, c.heading) {
+			t.columns[last].kind = columnPresent
 			c.kind = columnAbsent
 		}
 		headingSaysPresent := presentWordPattern().MatchString(c.heading) &&
@@ -129,6 +129,21 @@ func (t *tableReader) classify() {
 			c.kind = columnOther
 		}
 	}
+}
+
+// abbreviatesAttendance reports whether two neighbouring headings mean present and absent. Alone, "Ass." may be an
+// association, and "A" an abstention.
+func abbreviatesAttendance(first, second string) bool {
+	return slices.Contains([]string{"p a", "pres ass"}, cellWord(first)+" "+cellWord(second))
+}
+
+func hasAttendanceOrVoteHeading(headings []string) bool {
+	for i, heading := range headings {
+		if isAttendanceOrVoteHeading(heading) || abbreviatesAttendance(heading, stringAt(headings, i+1)) {
+			return true
+		}
+	}
+	return false
 }
 
 // namePartHeadingPattern matches the heading of a column that can hold only a part of each name, such as "Surname".
