@@ -23,11 +23,10 @@ export function withHabits(m: Meeting, members: ParticipantViewJson[], earlier: 
 
   // A sentence that is part of a suggested passage marks that passage, so that nothing is offered twice.
   const similar = new Set(similarSentences(taught, lines, earlier).map((sentence) => passageAt(taught, sentence)));
-  const learnt = [...similar].map((passage): Unused => ({ ...passage, quiet: false, learnt: true }));
-  return {
-    ...taught,
-    unused: [...taught.unused.filter((u) => !similar.has(u)), ...learnt, ...memberLists(taught, lines, members)],
-  };
+  const passages = [...new Set([...taught.unused, ...similar])].map(
+    (u): Unused => (similar.has(u) ? { ...u, quiet: false, learnt: true } : u),
+  );
+  return { ...taught, unused: [...passages, ...memberLists(taught, lines, members)] };
 }
 
 // withPlace looks only above the first item, because later lines mention places for other reasons.

@@ -71,6 +71,8 @@ export interface Decided extends Omit<OutsideDecision, "wording"> {
   // The line from which the decision was read, until a person confirms it. `source` keeps it after that.
   line: number;
   source: number;
+  // The parts of the document that were taken as this decision.
+  pieces?: Piece[];
   // Why votes and text of the document contradict each other (Doubt).
   doubts: string[];
   // A number of votes that a person confirmed, although it exceeds the people present.

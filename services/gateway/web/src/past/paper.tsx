@@ -46,7 +46,8 @@ export function Paper({ draft }: { draft: Draft }) {
 }
 
 function usedAs(m: Meeting, { line, words }: Sentence): Key | undefined {
-  const outcome = decisionsOf(m).find((d) => d.source === line && overlaps(d.words, words));
+  const isSame = (piece: Sentence) => piece.line === line && overlaps(piece.words, words);
+  const outcome = decisionsOf(m).find((d) => (d.pieces ?? [{ line: d.source, words: d.words }]).some(isSame));
   if (outcome) return isRequest(outcome) ? "web/past-state-asked" : "web/past-decided";
   if (m.people.some((p) => p.line === line)) return "web/past-there";
   return m.points.some((p) => p.line === line && overlaps(p.title, words)) ? "web/past-item" : undefined;

@@ -140,7 +140,8 @@ export function withItem(m: Meeting, sentence: Sentence): Meeting {
 // withDecision adds a passage as a decision, under the item in which it stands.
 export function withDecision(m: Meeting, passage: Unused, found: Decided): Meeting {
   const { line, item: heading } = passage;
-  const decision = { ...found, words: wordingOf(passage), source: line };
+  const pieces = piecesOf(passage).map((piece) => ({ line: piece.line, words: piece.words }));
+  const decision = { ...found, words: wordingOf(passage), source: line, pieces };
   const above = heading ? itemTitled(m, heading) : itemAt(m, line);
 
   // An item that is named after its decision takes no other decision.
