@@ -23,15 +23,6 @@ func readCSV(t *testing.T, text string) *apiv1.ReadDocumentResponse {
 	return parsed
 }
 
-func offeredWords(parsed *apiv1.ReadDocumentResponse, kind apiv1.Suggestion) (words []string) {
-	for _, unused := range parsed.Unused {
-		if unused.Suggestion == kind {
-			words = append(words, unused.Words)
-		}
-	}
-	return words
-}
-
 func TestSheet_ReadsEverySpellingOfYes(t *testing.T) {
 	t.Parallel()
 
@@ -65,7 +56,7 @@ func TestSheet_OneDoubtfulRowOffersAllRows(t *testing.T) {
 		"a source line":      "Fonte: registro 2025",
 	} {
 		parsed := readCSV(t, understood+row)
-		offers := offeredWords(parsed, apiv1.Suggestion_SUGGESTION_PEOPLE)
+		offers := suggested(parsed, apiv1.Suggestion_SUGGESTION_PEOPLE)
 		if len(parsed.People) > 0 || len(parsed.Items) > 0 || len(offers) != 3 {
 			t.Errorf("%s: got %v, want nothing filled in and three rows offered", name, parsed)
 		}
