@@ -17,7 +17,7 @@ const budgets = {
   settings: 63.8,
   me: 71.8,
   nowhere: 54.3,
-  past: 94.9,
+  past: 95,
   projector: 67.2,
   session: 69.6,
   "session with preparing": 88,

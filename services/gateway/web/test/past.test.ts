@@ -298,6 +298,20 @@ test("The text below each heading becomes its notes, without the lists of people
   assert.equal(sentenceAfter(m, { line: 6, words: "Decide il direttore." }), "");
 });
 
+test("An offered list and its sides stay out of the notes, also once it is dismissed", () => {
+  const m = read(
+    {
+      text: "1. Gita\nPresenti: Leo (utente), la Caposala\nPiove.",
+      items: [{ title: "Gita", line: 1 }],
+      unused: [{ line: 2, words: "Leo (utente), la Caposala", suggestion: "SUGGESTION_PEOPLE" }],
+    },
+    [],
+  );
+
+  const notes = (draft: Meeting) => withTextAsNotes(draft).points[0]?.notes;
+  assert.deepEqual([notes(m), notes({ ...m, unused: [] })], ["Piove.", "Piove."]);
+});
+
 test("A vote by proxy counts without attendance", () => {
   const away = { ...person("Vera"), away: true, proxy: true },
     m = meeting({ how: "all" });
@@ -376,7 +390,7 @@ test("Earlier minutes teach the place, items, wording and short names", () => {
 
 test("Suggested people on consecutive lines form a list, which ends at a gap or a label", () => {
   const text = "Presenti\nAda Riva\nLeo Dini\nScusati: Pia Conti\nUgo Bassi\n\nEva Neri",
-    names = { 2: "Ada Riva", 3: "Leo Dini", 4: "Scusati: Pia Conti", 5: "Ugo Bassi", 7: "Eva Neri" },
+    names = { 2: "Ada Riva", 3: "Leo Dini", 4: "Pia Conti", 5: "Ugo Bassi", 7: "Eva Neri" },
     unused = Object.entries(names).map(([line, words]) => ({ line: Number(line), words, as: "people" as const }));
   unused.reverse(); // what earlier minutes teach is not in the order of the lines
 
@@ -415,7 +429,7 @@ test("Votes by name become totals if a proxy has no known holder", () => {
 });
 
 test("A holder whom a list of proxies names stays present", () => {
-  const m = { ...blank(), people: [person("Gino Bassi")] };
+  const m = { ...blank(), people: [{ ...person("Gino Bassi"), line: 2 }, person("Nello Ricci")] }; // Nello was only ticked
   const list = { line: 3, words: "Nello Ricci a Gino Bassi", as: "people", listedAs: "proxy" } as const;
 
   const { people } = withPeople(m, list, [person("Nello Ricci"), person("Gino Bassi")], "absent");
@@ -575,7 +589,17 @@ test("The pieces of a suggestion are one decision, and an unlikely one is quiet"
   );
 
   // A tap on any piece takes the whole passage, so that its other pieces are not offered again.
-  const taken = withDecision(m, passageAt(m, { line: 3, words: "Favorevoli 6." }), decided());
+  const passage = passageAt(m, { line: 3, words: "Favorevoli 6." });
+  const taken = withDecision(m, passage, {
+    ...decided(),
+    how: "counted",
+    tally: { for: "6", against: "0", abstain: "" },
+  });
+  assert.equal(
+    withDecision(m, passage, decided()).points[0]?.decisions[0]?.words,
+    "Leo propone una gita. Favorevoli 6. Approvata.",
+    "a number that gives no totals stays in the wording",
+  );
   assert.deepEqual(
     taken.points.map((p) => [p.title, p.decisions.map((d) => d.words)]),
     [["Gita", ["Leo propone una gita. Approvata."]]],

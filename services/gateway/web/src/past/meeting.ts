@@ -151,6 +151,8 @@ export interface Meeting {
   // The hours that a document mentions without stating them plainly.
   offeredFrom?: string[];
   offeredUntil?: string[];
+  // The lines that were offered as people, also once a person has answered for them.
+  offeredPeopleLines?: number[];
 }
 
 export const blank = (): Meeting => ({

@@ -145,6 +145,7 @@ export function read(
     offeredDays: isOffer ? days : [],
     offeredFrom: d.offeredFrom ?? [],
     offeredUntil: d.offeredUntil ?? [],
+    offeredPeopleLines: unused.filter((u) => u.as === "people").map((u) => u.line),
   };
 }
 

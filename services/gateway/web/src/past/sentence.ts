@@ -8,6 +8,7 @@ import {
   type Point,
   type Unused,
   decisionsOf,
+  hasTotals,
   member,
   person,
   point,
@@ -63,11 +64,11 @@ export function passageAt(m: Meeting, { line, words }: Sentence): Unused {
   return m.unused.find((u) => u.as === "decision" && piecesOf(u).some(isSame)) ?? { line, words, as: "decision" };
 }
 
-// wordingOf returns the words of a passage without its bare votes, which the decision keeps as numbers.
-export function wordingOf(passage: Unused): string {
+// wordingOf returns the words of a passage without its bare votes. Numbers stay if the decision has no totals for them.
+function wordingOf(passage: Unused, found: Decided): string {
   const pieces = piecesOf(passage);
-  const worded = pieces.some((piece) => !piece.onlyVotes) ? pieces.filter((piece) => !piece.onlyVotes) : pieces;
-  return withoutMark(worded.map((piece) => piece.words).join(" "));
+  const worded = pieces.filter(({ onlyVotes, words }) => !onlyVotes || (!hasTotals(found) && /\d/.test(words)));
+  return withoutMark((worded.length > 0 ? worded : pieces).map((piece) => piece.words).join(" "));
 }
 
 // withoutOffer removes one suggestion, and leaves others with the same words.
@@ -89,10 +90,12 @@ const attendanceLabel =
 // suggestedLists returns the suggestions of people as lists, each of which a person can accept with one tap. The lines
 // under one label form a list, and so do consecutive lines without a label.
 export function suggestedLists(m: Meeting): Unused[][] {
+  const lines = m.text.split("\n");
   const lists: Unused[][] = [];
   for (const suggestion of m.unused.filter((u) => u.as === "people").sort((a, b) => a.line - b.line)) {
-    const { listedAs, line, words } = suggestion;
-    const isAbove = (list: Unused[]) => list.at(-1)?.line === line - 1 && !attendanceLabel.test(words);
+    const { listedAs, line } = suggestion;
+    const hasLabel = attendanceLabel.test(lines[line - 1] ?? ""); // the suggestion itself may lack the label
+    const isAbove = (list: Unused[]) => list.at(-1)?.line === line - 1 && !hasLabel;
     const list = lists.findLast((one) => one[0]?.listedAs === listedAs && (listedAs || isAbove(one)));
     if (list) list.push(suggestion);
     else lists.push([suggestion]);
@@ -106,8 +109,8 @@ export function withPeople(m: Meeting, sentence: Unused, people: Person[], prese
   const isSame = (a: Person, b: Person) => (a.known ? a.known === b.known : a.name === b.name);
   const attending = (p: Person): Person => {
     const written = people.find((q) => isSame(q, p));
-    // A list of proxies also names their holders, who were there.
-    const isHolder = sentence.listedAs === "proxy" && !p.away && m.people.includes(p);
+    // A list of proxies also names their holders, whom another line of the document lists as present.
+    const isHolder = sentence.listedAs === "proxy" && !p.away && p.line > 0 && m.people.includes(p);
     if (!written || isHolder) return p;
 
     // A person whom the sentence itself calls absent stays absent.
@@ -141,7 +144,7 @@ export function withItem(m: Meeting, sentence: Sentence): Meeting {
 export function withDecision(m: Meeting, passage: Unused, found: Decided): Meeting {
   const { line, item: heading } = passage;
   const pieces = piecesOf(passage).map((piece) => ({ line: piece.line, words: piece.words }));
-  const decision = { ...found, words: wordingOf(passage), source: line, pieces };
+  const decision = { ...found, words: wordingOf(passage, found), source: line, pieces };
   const above = heading ? itemTitled(m, heading) : itemAt(m, line);
 
   // An item that is named after its decision takes no other decision.
@@ -182,7 +185,7 @@ export function itemAt(m: Meeting, line: number): Point | undefined {
 // withTextAsNotes gives each item without notes the lines below its heading. Lists of people are left out, because
 // they can state sides.
 export function withTextAsNotes(m: Meeting): Meeting {
-  const lists = new Set(m.people.map((p) => p.line)),
+  const lists = new Set([...m.people.map((p) => p.line), ...(m.offeredPeopleLines ?? [])]),
     notes = new Map<Point | undefined, string[]>();
 
   let item: Point | undefined;
