@@ -279,25 +279,26 @@ func (p *importPlan) recordDepartment() {
 }
 
 func (p *importPlan) recordInitiative() {
-	inFile := p.file.Initiative
+	inFile, recorded := p.file.Initiative, p.baseline.Initiative
 	inFile.StandingRule = nil
-	scope := toProto[eventv1.Scope](inFile.Scope)
-	area := toProto[eventv1.Area](inFile.Area)
-	stage := toProto[eventv1.Stage](inFile.Stage)
-
-	initiativeInLog := p.baseline.Initiative
-	switch {
-	case initiativeInLog == nil:
+	if recorded == nil {
+		group := inFile.description()
 		p.add("initiative", p.openedAt, &commandv1.OpenInitiative{
-			Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(inFile.Title),
-			Scope: scope, Area: area, Stage: stage,
+			Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(group.Title),
+			Scope: group.Scope, Area: group.Area, Stage: group.Stage,
 		})
-	case *initiativeInLog != inFile && !p.baseline.isOutdated(formerGroup{Title: inFile.Title, Scope: scope, Area: area, Stage: stage}):
-		p.add("initiative", p.openedAt, &commandv1.DescribeInitiative{
-			Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(inFile.Title),
-			Scope: scope, Area: area, Stage: stage,
-		})
+		return
 	}
+
+	completed := inFile.completedFrom(*recorded)
+	group := completed.description()
+	if completed == *recorded || p.baseline.isOutdated(inFile.description()) || p.baseline.isOutdated(group) {
+		return
+	}
+	p.add("initiative", p.openedAt, &commandv1.DescribeInitiative{
+		Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(group.Title),
+		Scope: group.Scope, Area: group.Area, Stage: group.Stage,
+	})
 }
 
 func (p *importPlan) recordMembers() {

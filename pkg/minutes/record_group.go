@@ -21,6 +21,26 @@ type formerGroup struct {
 	Until time.Time
 }
 
+func (in Initiative) description() formerGroup {
+	return formerGroup{
+		Title: in.Title, Scope: toProto[eventv1.Scope](in.Scope), Area: toProto[eventv1.Area](in.Area),
+		Stage: toProto[eventv1.Stage](in.Stage),
+	}
+}
+
+// completedFrom takes what the file does not state from the record, because an import would otherwise erase it.
+func (in Initiative) completedFrom(recorded Initiative) Initiative {
+	in.Title = cmp.Or(in.Title, recorded.Title)
+	in.Stage = cmp.Or(in.Stage, recorded.Stage)
+	if in.Area == "" {
+		in.Scope = cmp.Or(in.Scope, recorded.Scope)
+	}
+	if in.Scope == recorded.Scope {
+		in.Area = cmp.Or(in.Area, recorded.Area)
+	}
+	return in
+}
+
 func (r *Record) formerGroups(decrypt Open) (former []formerGroup) {
 	for _, d := range r.Initiative.FormerDescriptions {
 		former = append(former, formerGroup{decrypt(d.Title), d.Labels.Scope, d.Labels.Area, d.Labels.Stage, d.Until})
