@@ -32,6 +32,8 @@ type Ballot struct {
 	Selection *eventv1.Selection
 	// EnteredBy is the participant who entered the ballot on the voter's behalf, if any.
 	EnteredBy string
+	// ByProgram is true if a program entered the ballot with a facilitator's token. EnteredBy is then empty.
+	ByProgram bool
 	// Seq is the log sequence of the commit that recorded the ballot.
 	Seq uint64
 	// Acts is the number of acts (such as objections) that the decision had when the ballot was cast. It is used to
@@ -227,7 +229,7 @@ func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 	s.setBallot(b.Participant, Ballot{
 		Choice: b.Choice, Selection: b.Selection, EnteredBy: b.EnteredBy, Seq: f.Seq, Acts: len(s.Acts),
 		Origin: origin, Signed: signedIn, ByCard: byCard, Refuted: replacedBallot.Refuted || contradictsEntered,
-		chosenAt: chosenAt(f.Event),
+		ByProgram: origin == originEntered && isFacilitatingProgram(f.Actor), chosenAt: chosenAt(f.Event),
 	})
 }
 

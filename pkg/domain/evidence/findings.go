@@ -43,6 +43,7 @@ const (
 	// PeopleAdded means that a voter joined the group or changed constituency in the 48 hours before voting opened.
 	PeopleAdded Code = "people_added"
 	// EnteredByStaff means that staff entered most of the service users' ballots, and the users did not confirm them.
+	// A department's program counts as staff.
 	EnteredByStaff Code = "entered_by_staff"
 	// ArrivalTipped means that late arrivals tipped the balance of power in a vote: a stakeholder group gained or lost
 	// the power to adopt or block the proposal.
@@ -296,7 +297,7 @@ func staffEntryFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 			continue
 		}
 		userBallots++
-		if ballot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED && isStaffID(ballot.EnteredBy) {
+		if ballot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED && (ballot.ByProgram || isStaffID(ballot.EnteredBy)) {
 			finding.People++
 			finding.Evidence = append(finding.Evidence, ballot.Seq)
 		}

@@ -178,6 +178,21 @@ func TestConfirmedBallotIsNotEnteredByStaff(t *testing.T) {
 	}
 }
 
+func TestProgramThatEntersBallotsCountsAsStaff(t *testing.T) {
+	t.Parallel()
+
+	for byProgram, want := range map[bool]int{true: 1, false: 0} {
+		vote, _ := openVote("y", "")
+		vote.Electors[0].Constituency = role.User
+		vote.Ballots["v0"] = decision.Ballot{
+			Choice: eventv1.Choice_CHOICE_FOR, Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED, ByProgram: byProgram,
+		}
+		if got := staffEntryFindings(&aggregate.Aggregate{Decision: vote}, role.NewCase(vote, nil, nil, nextSpring)); len(got) != want {
+			t.Errorf("by a program: %t: findings %+v, want %d", byProgram, got, want)
+		}
+	}
+}
+
 func TestRejectedOutcomeIsNotInForce(t *testing.T) {
 	t.Parallel()
 
