@@ -19,8 +19,8 @@ import (
 type tokenCmd struct {
 	Workspace string `arg:"" help:"help/shared/workspace"`
 	Name      string `arg:"" optional:""`
-	// May is the value of --may: what a new token may access, namely statistics ("figures"), feeds or minutes.
-	May      string    `enum:"figures,feeds,minutes" default:"figures"`
+	// May is the name of a TokenRight, in lower case and without its prefix.
+	May      string    `enum:"figures,feeds,minutes,facilitate,evaluate" default:"figures"`
 	Group    string    `placeholder:"ID"`
 	Until    time.Time `format:"2006-01-02" placeholder:"DAY"`
 	Withdraw string    `placeholder:"ID"`

@@ -70,8 +70,8 @@ var exchanges = []struct {
 }{
 	{sideColumn, exchangeSides, firstPerson, []string{notifiedReader}},
 	{sideColumn, exchangeSides, thirdPerson, nil},
-	{openBallotColumn, exchangeOpenBallots, firstPerson, []string{"evaluator", "association", "figures token"}},
-	{secretBallotColumn, func(*secrets) {}, firstPerson, []string{"administrator"}},
+	{openBallotColumn, exchangeOpenBallots, firstPerson, []string{"evaluator", "association", "figures token", "evaluating token"}},
+	{secretBallotColumn, func(*secrets) {}, firstPerson, []string{"administrator", "facilitating token"}},
 }
 
 func exchangeSides(s *secrets)       { s.sides = exchanged(s.sides) }

@@ -76,6 +76,8 @@ func prepareGroup(t *testing.T) *preparedGroup {
 	readers["figures token"] = program(apiv1.TokenRight_TOKEN_RIGHT_FIGURES, "")
 	readers["feeds token"] = program(apiv1.TokenRight_TOKEN_RIGHT_FEEDS, "")
 	readers["minutes token"] = program(apiv1.TokenRight_TOKEN_RIGHT_MINUTES, exchangeGroup)
+	readers["facilitating token"] = program(apiv1.TokenRight_TOKEN_RIGHT_FACILITATE, exchangeGroup)
+	readers["evaluating token"] = program(apiv1.TokenRight_TOKEN_RIGHT_EVALUATE, "")
 
 	meeting.Record(
 		&commandv1.SetPublication{Workspace: exchangeWorkspace, Initiative: exchangeGroup, Public: true, WithPast: true},

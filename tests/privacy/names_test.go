@@ -85,6 +85,7 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 	expectNoName(t, "evaluator", record.readInItalian("evaluator"), append(words, passageOutside)...)
 	expectNoName(t, "association", record.readAll("association"), inDecisions)
 	expectNoName(t, "feeds token", record.readAll("feeds token"), inDecisions)
+	expectNoName(t, "evaluating token", record.readAll("evaluating token"), inDecisions)
 	expectNoName(t, "figures token", record.readAll("figures token"))
 	record.expectSearchFindsNoName()
 

@@ -25,7 +25,7 @@ const (
 	personRow        = "the person"
 	memberRow        = "a member, or a reader invited into the group"
 	evaluatorRow     = "an evaluator"
-	facilitatorRow   = "a facilitator"
+	facilitatorRow   = "a facilitator, a token that facilitates"
 	administratorRow = "an administrator, the operator's token"
 	sentenceRow      = "*the sentence that screens show*"
 )
@@ -40,7 +40,8 @@ var readersOfRow = map[string][]string{
 	"a stand-in, who leads one meeting": {"stand-in and companion"},
 	"a member's supporter":              {"stand-in and companion"},
 	evaluatorRow:                        {"evaluator"},
-	facilitatorRow:                      {"facilitator"},
+	"a token that evaluates":            {"evaluating token"},
+	facilitatorRow:                      {"facilitator", "facilitating token"},
 	administratorRow:                    {"administrator", "operator"},
 }
 

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -17,7 +18,7 @@ import (
 
 // This file writes the access log, which the people service stores. The page /w/{workspace}/readers shows a group which
 // evaluator opened which of its pages on which day. The page /w/{workspace}/data lists when administrators read groups
-// that they are not members of.
+// that they are not members of. A program is listed with the evaluators or, if it facilitates, with the administrators.
 
 // Kinds of entry in the access log.
 const (
@@ -33,14 +34,22 @@ const (
 )
 
 // ReadsAsAdministrator reports whether the caller can read the target initiative (a group) only because they administer
-// the workspace, without being a member of the group.
+// the workspace, without being a member of the group. A facilitating program reads by an administrator's right too.
 func (c Caller) ReadsAsAdministrator(target InitiativeRef) bool {
+	if c.isFacilitatingProgram() {
+		return c.Facilitates(target)
+	}
 	if c.Account == "" || target.Initiative == "" {
 		return false
 	}
 	isMember := c.MembershipIn(target) != nil
 	workspaceGrant := c.GrantIn(InitiativeRef{Workspace: target.Workspace})
 	return !isMember && workspaceGrant > apiv1.Grant_GRANT_READ // mere read access makes the caller an evaluator instead
+}
+
+// ReadsAsLoggedEvaluator reports whether the caller evaluates the target, and the groups see what the caller reads.
+func (c Caller) ReadsAsLoggedEvaluator(target InitiativeRef) bool {
+	return (c.Account != "" || c.isEvaluatingProgram()) && target.Workspace != "" && c.Evaluates(target)
 }
 
 // accessLog records which accesses were already logged today, so that each access is sent to the people service only
@@ -56,8 +65,9 @@ type accessLog struct {
 const maxLoggedAccesses = 50_000
 
 // dropAlreadyLogged filters the access log entries in place, and returns those that were not yet logged today for the
-// account. It first resets the set of logged entries if the day has changed or the set is full.
-func (l *accessLog) dropAlreadyLogged(account string, entries []*peoplev1.Opened, now time.Time) []*peoplev1.Opened {
+// reader, which is an account or a token. It first resets the set of logged entries if the day has changed
+// or the set is full.
+func (l *accessLog) dropAlreadyLogged(reader string, entries []*peoplev1.Opened, now time.Time) []*peoplev1.Opened {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -66,20 +76,20 @@ func (l *accessLog) dropAlreadyLogged(account string, entries []*peoplev1.Opened
 		l.day, l.logged = today, map[string]bool{}
 	}
 
-	return slices.DeleteFunc(entries, func(entry *peoplev1.Opened) bool { return l.logged[accessLogKey(account, entry)] })
+	return slices.DeleteFunc(entries, func(entry *peoplev1.Opened) bool { return l.logged[accessLogKey(reader, entry)] })
 }
 
-func (l *accessLog) markLogged(account string, entries []*peoplev1.Opened) {
+func (l *accessLog) markLogged(reader string, entries []*peoplev1.Opened) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, entry := range entries {
-		l.logged[accessLogKey(account, entry)] = true
+		l.logged[accessLogKey(reader, entry)] = true
 	}
 }
 
-func accessLogKey(account string, entry *peoplev1.Opened) string {
+func accessLogKey(reader string, entry *peoplev1.Opened) string {
 	return strings.Join([]string{
-		account, entry.Workspace, entry.Initiative, entry.Kind, entry.About, strconv.FormatBool(entry.Administers),
+		reader, entry.Workspace, entry.Initiative, entry.Kind, entry.About, strconv.FormatBool(entry.Administers),
 	}, "\n")
 }
 
@@ -89,8 +99,10 @@ func accessLogKey(account string, entry *peoplev1.Opened) string {
 func (g *Guard) LogRead(ctx context.Context, req *Request) {
 	caller := req.sender
 	evaluatorLogKind, adminLogKind := req.Method.EvaluatorLogKind, req.Method.AdminLogKind // "" means do not log
-	isLoggedMethod := evaluatorLogKind != "" || adminLogKind != ""
-	if caller.Account == "" || !isLoggedMethod {
+	if caller.isFacilitatingProgram() && req.Method.ReadOnly() {                           // no one watches a program, so each of its queries is logged
+		adminLogKind = cmp.Or(adminLogKind, ReadOfGroup)
+	}
+	if evaluatorLogKind == "" && adminLogKind == "" {
 		return
 	}
 
@@ -112,7 +124,7 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 		switch {
 		case adminLogKind != "" && caller.ReadsAsAdministrator(target):
 			entry.Kind, entry.Administers = adminLogKind, true
-		case evaluatorLogKind == "" || target.Workspace == "" || !caller.Evaluates(target):
+		case evaluatorLogKind == "" || !caller.ReadsAsLoggedEvaluator(target):
 			continue
 		case evaluatorLogKind == ReadOfStatistics: // statistics cover the whole workspace, so the entry names no group
 			entry = &peoplev1.Opened{Workspace: target.Workspace, Kind: ReadOfStatistics}
@@ -131,18 +143,22 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 // fails, it only logs a warning, because a full disk must not block reading. The entries are then sent again on the
 // next access.
 func (g *Guard) LogAccess(ctx context.Context, caller Caller, entries ...*peoplev1.Opened) {
-	entries = g.accessLog.dropAlreadyLogged(caller.Account, entries, g.Now())
-	if len(entries) == 0 {
+	if len(entries) == 0 { // as for every member, whose requests must not wait for the lock
+		return
+	}
+
+	reader := cmp.Or(caller.Account, caller.APITokenID)
+	if entries = g.accessLog.dropAlreadyLogged(reader, entries, g.Now()); len(entries) == 0 {
 		return
 	}
 
 	_, err := bus.Call(ctx, g.Conn, peoplecall.RecordAccess, &peoplev1.OpenedRequest{
-		Account: caller.Account, Opened: entries,
+		Account: caller.Account, Token: caller.APITokenID, Opened: entries,
 	})
 	if err != nil {
 		g.Logger.Warn("gateway: failed to write the access log", "error", err)
 		return
 	}
 
-	g.accessLog.markLogged(caller.Account, entries)
+	g.accessLog.markLogged(reader, entries)
 }

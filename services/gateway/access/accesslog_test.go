@@ -12,7 +12,8 @@ import (
 
 func TestGroupSeesWhichOutsiderOpenedWhat(t *testing.T) {
 	people := serve(t, newGuard(t), peoplecall.RecordAccess, "")
-	const inGroup, logged = `workspace: "dsm" initiative: "orari" `, anAdministrator | aServerAdministrator
+	const inGroup, logged = `workspace: "dsm" initiative: "orari" `, anAdministrator | aServerAdministrator | aFacilitatingProgram
+	const evaluating = anEvaluator | anEvaluatingProgram
 
 	for _, test := range []struct {
 		name    string
@@ -25,13 +26,13 @@ func TestGroupSeesWhichOutsiderOpenedWhat(t *testing.T) {
 			"a meeting", Rules{EvaluatorLogKind: ReadOfMeeting, AdminLogKind: ReadOfGroup},
 			&apiv1.GetSessionRequest{Workspace: "dsm", Session: "orari:s"},
 			map[kinds]string{
-				anEvaluator: inGroup + `kind: "meeting" about: "orari:s"`,
-				logged:      inGroup + `kind: "group" about: "orari:s" administers: true`,
+				evaluating: inGroup + `kind: "meeting" about: "orari:s"`,
+				logged:     inGroup + `kind: "group" about: "orari:s" administers: true`,
 			},
 		},
 		{
 			"a decision", Rules{EvaluatorLogKind: ReadOfDecision}, &apiv1.GetDecisionRequest{Workspace: "dsm", Decision: "orari:s:d"},
-			map[kinds]string{anEvaluator: inGroup + `kind: "decision" about: "orari:s:d"`},
+			map[kinds]string{evaluating: inGroup + `kind: "decision" about: "orari:s:d"`},
 		},
 		{
 			"the people", Rules{AdminLogKind: ReadOfPeople}, aboutOurGroup(),
@@ -40,21 +41,26 @@ func TestGroupSeesWhichOutsiderOpenedWhat(t *testing.T) {
 		{"the department, which is no group", Rules{AdminLogKind: ReadOfGroup}, &apiv1.ListRolesRequest{Workspace: "dsm"}, nil},
 		{
 			"figures", Rules{EvaluatorLogKind: ReadOfStatistics}, &apiv1.ListRolesRequest{Workspace: "dsm", Decision: "orari:s:d"},
-			map[kinds]string{anEvaluator: `workspace: "dsm" kind: "figures"`},
+			map[kinds]string{evaluating: `workspace: "dsm" kind: "figures"`},
 		},
 		{
 			"findings", Rules{EvaluatorLogKind: ReadOfFindings}, aboutOurGroup(),
-			map[kinds]string{anEvaluator: `workspace: "dsm" kind: "findings"`},
+			map[kinds]string{evaluating: `workspace: "dsm" kind: "findings"`},
 		},
 	} {
 		for kind := range callersByKind {
+			reader := `account: "account"`
+			if kind&programs != 0 {
+				reader = `token: "token"`
+			}
+
 			var want []string
 			for listed, entry := range test.want {
 				if kind&listed != 0 {
-					want = append(want, `account: "account" opened: {`+entry+`}`)
+					want = append(want, reader+` opened: {`+entry+`}`)
 				}
 			}
-			newGuard(t).LogRead(t.Context(), kind.request(&Method{Rules: test.rules}, test.request))
+			newGuard(t).LogRead(t.Context(), kind.request(&Method{Descriptor: plantedMethod(t, nil), Rules: test.rules}, test.request))
 			people.checkAsked(kind.String()+" opens "+test.name, want...)
 		}
 	}
@@ -63,7 +69,7 @@ func TestGroupSeesWhichOutsiderOpenedWhat(t *testing.T) {
 func TestOnlyAnAdministratorOutsideTheGroupIsNoted(t *testing.T) {
 	t.Parallel()
 
-	checkWho(t, "reads as an administrator", anAdministrator|aServerAdministrator, func(kind kinds) bool {
+	checkWho(t, "reads as an administrator", anAdministrator|aServerAdministrator|aFacilitatingProgram, func(kind kinds) bool {
 		return kind.caller().ReadsAsAdministrator(ourGroup)
 	})
 	if personWith(rightIn(department, mayAdminister), seatIn(ourGroup, mayTakePart)).ReadsAsAdministrator(ourGroup) {

@@ -20,6 +20,7 @@ type Caller struct {
 	Operator bool
 	// APITokenID is the id of the limited API token that authenticated the request, or "" (see programs.go).
 	APITokenID string
+	TokenRight apiv1.TokenRight
 	// Subscription is the id of the subscription whose token authenticated the request, or "". It carries no grant.
 	Subscription string
 	// Device and Account are ids; Account is "" if the device is signed out.
@@ -134,11 +135,8 @@ func (c Caller) Audience(target InitiativeRef) Audience {
 // Actor returns the author that the ledger stores with the caller's commands: the caller's participant id, if any, and
 // the capacity in which they act.
 func (c Caller) Actor(target InitiativeRef) *eventv1.Actor {
-	switch {
-	case c.Operator:
+	if c.Operator {
 		return &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR}
-	case c.APITokenID != "": // an API token; its only commands are imports of minutes
-		return &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: c.APITokenID}
 	}
 
 	capacity := eventv1.Capacity_CAPACITY_PARTICIPANT
@@ -146,7 +144,7 @@ func (c Caller) Actor(target InitiativeRef) *eventv1.Actor {
 		capacity = eventv1.Capacity_CAPACITY_FACILITATOR
 	}
 
-	return &eventv1.Actor{Participant: c.ParticipantIn(target), Capacity: capacity, ByCard: c.HoldsCard}
+	return &eventv1.Actor{Participant: c.ParticipantIn(target), Capacity: capacity, Token: c.APITokenID, ByCard: c.HoldsCard}
 }
 
 // ManagesScope reports whether the caller facilitates every workspace or initiative (Places) that a feed's scope lists.

@@ -53,7 +53,7 @@ func TestRecordNamesInWhichCapacitySomeoneActed(t *testing.T) {
 		`capacity: CAPACITY_FACILITATOR participant: "me"`:               aFacilitator.caller(),
 		`capacity: CAPACITY_FACILITATOR`:                                 anAdministrator.caller(),
 		`capacity: CAPACITY_OPERATOR`:                                    theOperator.caller(),
-		`capacity: CAPACITY_IMPORT token: "token"`:                       tokenWith(rightIn(ourGroup, mayFacilitate)),
+		`capacity: CAPACITY_FACILITATOR token: "token"`:                  aFacilitatingProgram.caller(),
 	} {
 		checkMessage(t, "actor", caller.Actor(ourGroup), want)
 	}

@@ -3,18 +3,18 @@ package access
 import apiv1 "tavolo/proto/tavolo/api/v1"
 
 // RestrictHeadlines rewrites a request for the key figures of a report, so that it asks only for what the reader may
-// see. Only facilitators get figures that could reveal a vote. API tokens get neither the underlying rows nor the
-// attendance.
+// see. Only facilitators get figures that could reveal a vote. A token for figures gets neither the underlying rows
+// nor the attendance.
 func RestrictHeadlines(reader *Reader, req *apiv1.ListHeadlinesRequest) {
 	req.Period = reader.restrictStatisticsFilter(req.Period)
-	if reader.caller.APITokenID != "" {
+	if reader.caller.HasFiguresToken() {
 		req.WithRows, req.WithAttendance = false, false
 	}
 }
 
-// RedactHeadlines removes the references to individual decisions from the key figures that an API token gets.
+// RedactHeadlines removes the references to individual decisions from the key figures that a token for figures gets.
 func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
-	if r.caller.APITokenID != "" {
+	if r.caller.HasFiguresToken() {
 		withholdWarningDetails(list)
 	}
 }

@@ -22,7 +22,7 @@ func TestTokenReadsTotalsWithoutSingleDecisions(t *testing.T) {
 		first_page: {rows: {parts: {decisions: 2}} next_steps: {code: "answer"} proposals: {raised: 2}
 			longest_waits: {at: {}} visits: {day: "2026-03-05"}}}]`
 
-	for kind, want := range map[kinds]string{aFiguresToken: forTokens, anEvaluator: given, theOperator: given} {
+	for kind, want := range map[kinds]string{aFiguresToken: forTokens, anEvaluator: given, anEvaluatingProgram: given, theOperator: given} {
 		list := parse[*apiv1.ListHeadlinesResponse](t, given)
 		kind.reader().RedactHeadlines(list)
 		checkMessage(t, kind.String(), list, want)

@@ -34,14 +34,17 @@ const (
 	anEvaluator
 	aFiguresToken
 	aGroupsReadToken
+	aFacilitatingProgram
+	anEvaluatingProgram
 
 	nobody         kinds = 0
 	seatedMembers        = aMember | aStandIn | anAdmittedDevice
 	members              = seatedMembers | anInvitedReader
 	serverWide           = aServerAdministrator | theOperator
 	administrators       = anAdministrator | serverWide
-	facilitators         = aFacilitator | administrators
-	evaluators           = anEvaluator | aFiguresToken
+	facilitators         = aFacilitator | aFacilitatingProgram | administrators
+	evaluators           = anEvaluator | anEvaluatingProgram | aFiguresToken
+	programs             = aFiguresToken | aFacilitatingProgram | anEvaluatingProgram
 	readers              = members | facilitators | evaluators
 )
 
@@ -73,8 +76,8 @@ func personWith(rights ...*apiv1.Membership) Caller {
 	return Caller{Device: "phone", Account: "account", Memberships: rights}
 }
 
-func tokenWith(right *apiv1.Membership) Caller {
-	return Caller{APITokenID: "token", Memberships: []*apiv1.Membership{right}}
+func tokenWith(right apiv1.TokenRight, place InitiativeRef, grant apiv1.Grant) Caller {
+	return Caller{APITokenID: "token", TokenRight: right, Memberships: []*apiv1.Membership{rightIn(place, grant)}}
 }
 
 var callersByKind = map[kinds]struct {
@@ -96,8 +99,10 @@ var callersByKind = map[kinds]struct {
 	aServerAdministrator: {"the server's administrator", Caller{Account: "account", Administers: true}},
 	theOperator:          {"the operator", Caller{Operator: true}},
 	anEvaluator:          {"an evaluator", personWith(rightIn(department, mayRead))},
-	aFiguresToken:        {"a token for figures", tokenWith(rightIn(department, mayRead))},
-	aGroupsReadToken:     {"a group's read token", tokenWith(rightIn(ourGroup, mayRead))},
+	aFiguresToken:        {"a token for figures", tokenWith(apiv1.TokenRight_TOKEN_RIGHT_FIGURES, department, mayRead)},
+	aGroupsReadToken:     {"a group's read token", tokenWith(apiv1.TokenRight_TOKEN_RIGHT_FIGURES, ourGroup, mayRead)},
+	aFacilitatingProgram: {"a token that facilitates", tokenWith(apiv1.TokenRight_TOKEN_RIGHT_FACILITATE, ourGroup, mayFacilitate)},
+	anEvaluatingProgram:  {"a token that evaluates", tokenWith(apiv1.TokenRight_TOKEN_RIGHT_EVALUATE, department, mayRead)},
 }
 
 // The following methods take a single kind.

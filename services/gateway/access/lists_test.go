@@ -44,8 +44,8 @@ func TestQueriesAskOnlyForWhatOneMayRead(t *testing.T) {
 	checkRestriction(t, "headlines", RestrictHeadlines, `period: {departments: "dsm"}`,
 		becomes{members | evaluators: `period: {departments: "dsm" for_evaluators: true}`})
 	checkRestriction(t, "headlines", RestrictHeadlines, `with_rows: true with_attendance: true`, becomes{
-		members | anEvaluator: `period: {for_evaluators: true} with_rows: true with_attendance: true`,
-		aFiguresToken:         `period: {for_evaluators: true}`,
+		members | anEvaluator | anEvaluatingProgram: `period: {for_evaluators: true} with_rows: true with_attendance: true`,
+		aFiguresToken: `period: {for_evaluators: true}`,
 	})
 	checkRestriction(t, "a meeting", RestrictSession, `seat_of: "ada" with_withdrawn: true`,
 		becomes{readers &^ theOperator: ``, theOperator: `with_withdrawn: true`})

@@ -49,8 +49,10 @@ type Rules struct {
 	// LimitsMembers marks a command that members may send, but of which the ledger allows them less than a
 	// facilitator. A temporary leader then gets a facilitator's rights although her own pass this check.
 	LimitsMembers bool
-	// TokenRight is the right that an API token needs to call the method. If it is unset, API tokens are rejected.
+	// TokenRight lets a token for figures or for minutes call the method.
 	TokenRight apiv1.TokenRight
+	// RefusesTokens keeps a method from a token that facilitates or evaluates, although its grant would suffice.
+	RefusesTokens bool
 	// CalledAutomatically marks a method that pages call automatically. Such a call does not count as user activity on
 	// the device.
 	CalledAutomatically bool

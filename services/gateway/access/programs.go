@@ -3,6 +3,10 @@ package access
 import (
 	"context"
 	"net/http"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/internal/figures/region"
 	"tavolo/internal/transport/call/peoplecall"
@@ -22,9 +26,19 @@ var APITokenFeeds = []string{"entries", "atom", "json", "calendar.ics"}
 
 // grantByTokenRight maps each kind of API token to the grant (permission level) of its requests.
 var grantByTokenRight = map[apiv1.TokenRight]apiv1.Grant{
-	apiv1.TokenRight_TOKEN_RIGHT_FIGURES: apiv1.Grant_GRANT_READ,
-	apiv1.TokenRight_TOKEN_RIGHT_MINUTES: apiv1.Grant_GRANT_FACILITATE,
+	apiv1.TokenRight_TOKEN_RIGHT_FIGURES:    apiv1.Grant_GRANT_READ,
+	apiv1.TokenRight_TOKEN_RIGHT_MINUTES:    apiv1.Grant_GRANT_FACILITATE,
+	apiv1.TokenRight_TOKEN_RIGHT_FACILITATE: apiv1.Grant_GRANT_FACILITATE,
+	apiv1.TokenRight_TOKEN_RIGHT_EVALUATE:   apiv1.Grant_GRANT_READ,
 }
+
+// servicesThatGiveAccess have the methods for devices, invitations, cards, rights, tokens and subscriptions. What these
+// give would outlast the token that gave it.
+var servicesThatGiveAccess = []protoreflect.Name{"AccountService", "FeedService"}
+
+// dataFolders have the addresses that give the record to programs. Pages are elsewhere, and so are live connections,
+// which would stay open after a token has ended.
+var dataFolders = []string{"/v1/workspaces/", "/v1/export/", "/v1/citations/"}
 
 // LookUpAPIToken looks up an API token by its hash and returns its current rights. It fails with
 // account/token-unknown, token/withdrawn or token/expired.
@@ -37,16 +51,62 @@ func (g *Guard) authenticateAPIToken(r *http.Request, hash []byte) (Caller, erro
 	if err != nil {
 		return Caller{}, err
 	}
-
-	method := g.Methods[r.URL.Path]
-	acceptsTokens := method != nil && method.TokenRight != apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED
-	fetchesOwnFigures := token.Right == apiv1.TokenRight_TOKEN_RIGHT_FIGURES && r.URL.Path == region.FilePath(token.Workspace)
-	if !fetchesOwnFigures && (!acceptsTokens || method.TokenRight != token.Right) {
+	if !g.tokenOpens(token, r) {
 		return Caller{}, decider.Refuse("token/not-allowed")
 	}
 
 	membership := &apiv1.Membership{
 		Workspace: token.Workspace, Initiative: token.Initiative, Grant: grantByTokenRight[token.Right],
 	}
-	return Caller{APITokenID: token.Id, Memberships: []*apiv1.Membership{membership}}, nil
+	return Caller{APITokenID: token.Id, TokenRight: token.Right, Memberships: []*apiv1.Membership{membership}}, nil
+}
+
+// tokenOpens reports whether a token may be used at a request's address. Its grant then decides, as for a person.
+func (g *Guard) tokenOpens(token *apiv1.TokenView, r *http.Request) bool {
+	if method := g.Methods[r.URL.Path]; method != nil {
+		return method.AcceptsToken(token.Right)
+	}
+
+	path := r.URL.Path
+	isInDataFolder := slices.ContainsFunc(dataFolders, func(folder string) bool { return strings.HasPrefix(path+"/", folder) })
+	isDownload := isInDataFolder && r.Method != http.MethodPost
+	isUpload := isInDataFolder && strings.HasSuffix(path, "/documents")
+
+	switch token.Right {
+	case apiv1.TokenRight_TOKEN_RIGHT_FIGURES:
+		return path == region.FilePath(token.Workspace)
+	case apiv1.TokenRight_TOKEN_RIGHT_FACILITATE:
+		return isDownload || isUpload
+	case apiv1.TokenRight_TOKEN_RIGHT_EVALUATE:
+		return isDownload
+	}
+	return false
+}
+
+// AcceptsToken reports whether a token with this right may call the method, if its grant suffices.
+func (m *Method) AcceptsToken(right apiv1.TokenRight) bool {
+	switch right {
+	case apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED:
+		return false
+	case apiv1.TokenRight_TOKEN_RIGHT_FACILITATE:
+		return !m.refusesTokens()
+	case apiv1.TokenRight_TOKEN_RIGHT_EVALUATE:
+		return !m.refusesTokens() && m.ReadOnly()
+	}
+	return right == m.TokenRight
+}
+
+func (m *Method) refusesTokens() bool {
+	return m.RefusesTokens || slices.Contains(servicesThatGiveAccess, m.Descriptor.Parent().Name())
+}
+
+// HasFiguresToken reports whether the caller is a program that may read only a department's figures.
+func (c Caller) HasFiguresToken() bool { return c.TokenRight == apiv1.TokenRight_TOKEN_RIGHT_FIGURES }
+
+func (c Caller) isFacilitatingProgram() bool {
+	return c.TokenRight == apiv1.TokenRight_TOKEN_RIGHT_FACILITATE
+}
+
+func (c Caller) isEvaluatingProgram() bool {
+	return c.TokenRight == apiv1.TokenRight_TOKEN_RIGHT_EVALUATE
 }

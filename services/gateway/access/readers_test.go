@@ -147,8 +147,8 @@ func TestDepartmentsListOnlyWhatOneMayRead(t *testing.T) {
 	}
 
 	for listed, want := range map[kinds]string{
-		thePublic | anAssociation:                 ``,
-		members | aFacilitator | aGroupsReadToken: `workspaces: {id: "dsm" initiatives: {id: "orari"}}`,
+		thePublic | anAssociation: ``,
+		members | aFacilitator | aFacilitatingProgram | aGroupsReadToken: `workspaces: {id: "dsm" initiatives: {id: "orari"}}`,
 		aNeighbour:                   `workspaces: {id: "dsm" initiatives: {id: "cucina"}}`,
 		aStranger:                    other,
 		anAdministrator | evaluators: whole + received,
@@ -172,6 +172,7 @@ func TestAssociationReadsItsSubscriptionWithoutLabel(t *testing.T) {
 	for kind := range callersByKind {
 		want := map[kinds]string{
 			anAssociation: `subscriptions: {id: "ours" ` + scope + `}`, aFacilitator: ours, anAdministrator: ours,
+			aFacilitatingProgram: ours, // its token never reaches the method
 			aServerAdministrator: ours + ofAll, theOperator: ours + ofAll,
 		}[kind]
 

@@ -279,7 +279,7 @@ func TestBearerTokenAllowsOneThing(t *testing.T) {
 		{"an import with a token for figures", program, figures, "/import", Caller{}, notAllowed},
 		{"a method for people", program, figures, "/people", Caller{}, notAllowed},
 		{"a page", program, figures, "/w/dsm", Caller{}, notAllowed},
-		{"an import", program, minutes, "/import", tokenWith(rightIn(ourGroup, mayFacilitate)), ""},
+		{"an import", program, minutes, "/import", tokenWith(apiv1.TokenRight_TOKEN_RIGHT_MINUTES, ourGroup, mayFacilitate), ""},
 		{"figures with a token for minutes", program, minutes, "/figures", Caller{}, notAllowed},
 		{"the signed file with a token for minutes", program, minutes, "/v1/workspaces/dsm/figures.txt", Caller{}, notAllowed},
 		{"figures with a token for feeds", program, `right: TOKEN_RIGHT_FEEDS`, "/figures", Caller{}, notAllowed},

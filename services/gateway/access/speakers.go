@@ -68,7 +68,7 @@ func (g *Guard) checkOnBehalfRule(ctx context.Context, req *Request) (err error)
 		}
 	}
 
-	if err := setEnteredBy(personFields, callerID, mayEnterForOthers); err != nil {
+	if err := setEnteredBy(personFields, req, mayEnterForOthers); err != nil {
 		return err
 	}
 	ruleBansFacilitators := rule.SelfOnly || rule.ExcludesFacilitators
@@ -119,7 +119,8 @@ func resolvePersonFields(req *Request) (personFields []fieldRef, otherIDs []stri
 // setEnteredBy records who typed in the data of a request. Each of personFields names the person whom some data belongs
 // to. If the caller entered the data for another person, the sibling field entered_by gets the caller's id. If the
 // person or their proxy holder entered it, entered_by is cleared.
-func setEnteredBy(personFields []fieldRef, callerID string, mayEnterForOthers bool) error {
+func setEnteredBy(personFields []fieldRef, req *Request, mayEnterForOthers bool) error {
+	callerID := req.Participant()
 	for _, personField := range personFields {
 		enteredByField := personField.message.Descriptor().Fields().ByName("entered_by")
 		if enteredByField == nil {
@@ -128,8 +129,9 @@ func setEnteredBy(personFields []fieldRef, callerID string, mayEnterForOthers bo
 
 		enteredBy := ""
 		if mayEnterForOthers && !personField.isParticipant(callerID) {
-			// Refuse a caller without a participant id, because the entry would look like the person's own.
-			if callerID == "" && personField.value() != "" {
+			// Refuse a person without a participant id, because the record could not say who entered it. For a program,
+			// the commit names the token.
+			if callerID == "" && personField.value() != "" && !req.Caller.isFacilitatingProgram() {
 				return decider.Refuse("gateway/without-seat")
 			}
 			enteredBy = callerID

@@ -49,7 +49,7 @@ func TestWhoMayActForWhom(t *testing.T) {
 		})
 	}
 
-	checkWho(t, "calls a method for people", readers&^(theOperator|aFiguresToken), func(kind kinds) bool {
+	checkWho(t, "calls a method for people", readers&^(theOperator|programs), func(kind kinds) bool {
 		return guard.Authorize(t.Context(), kind.request(&Method{Grant: mayRead, Rules: Rules{NeedsAccount: true}}, aboutOurGroup())) == nil
 	})
 
@@ -85,6 +85,7 @@ func TestRecordSaysWhoEnteredABallot(t *testing.T) {
 			`{participant: "me"}, {participant: "bea"}`, `{participant: "me"}, {participant: "bea" entered_by: "me"}`, "",
 		},
 		{"an administrator's, who has no seat", anAdministrator.caller(), `{participant: "bea"}`, ``, "gateway/without-seat"},
+		{"a program's, whose token the commit names", aFacilitatingProgram.caller(), `{participant: "bea" entered_by: "ada"}`, `{participant: "bea"}`, ""},
 		{"hers for no one", anAdministrator.caller(), `{entered_by: "bea"}`, `{}`, ""},
 		{
 			"the operator's", theOperator.caller(), `{participant: "bea" entered_by: "ada"}`,

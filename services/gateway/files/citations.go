@@ -107,7 +107,7 @@ func (fl *Files) ReadCitation(ctx context.Context, id string) (Citation, error) 
 	}
 
 	request := &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{Departments: departments}}
-	fl.logEvaluatorDownload(ctx, request, citation.Table+".csv")
+	fl.logDownload(ctx, request, citation.Table+".csv")
 	return citation, nil
 }
 

@@ -204,7 +204,7 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 		return fmt.Errorf("write %s: %w", name, err)
 	}
 
-	fl.logEvaluatorDownload(ctx, req, name)
+	fl.logDownload(ctx, req, name)
 
 	stem, extension, _ := strings.Cut(cmp.Or(r.PathValue("workspace"), "tavolo-departments")+"-"+name, ".")
 	reply.SetAttachment(w, stem, extension)
@@ -213,16 +213,20 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 	return nil
 }
 
-// logEvaluatorDownload records a download in the access log of each requested department in which the caller is an
-// evaluator (an outsider with read-only access).
-func (fl *Files) logEvaluatorDownload(ctx context.Context, req *apiv1.ListRoleLedgerRequest, fileName string) {
+// logDownload records a download in the access log of each requested department in which the caller is an evaluator (an
+// outsider with read-only access), and of each requested group that the caller reads as an administrator does.
+func (fl *Files) logDownload(ctx context.Context, req *apiv1.ListRoleLedgerRequest, fileName string) {
 	var accessLogEntries []*peoplev1.Opened
 	caller := access.CallerFrom(ctx)
-	for _, department := range access.Targets(req) {
-		if caller.Account != "" && caller.Evaluates(department) {
-			accessLogEntries = append(accessLogEntries,
-				&peoplev1.Opened{Workspace: department.Workspace, Kind: access.ReadOfExport, About: fileName})
+	for _, target := range access.Targets(req) {
+		entry := &peoplev1.Opened{Workspace: target.Workspace, Kind: access.ReadOfExport, About: fileName}
+		switch {
+		case caller.ReadsAsAdministrator(target):
+			entry.Initiative, entry.Administers = target.Initiative, true
+		case !caller.ReadsAsLoggedEvaluator(target):
+			continue
 		}
+		accessLogEntries = append(accessLogEntries, entry)
 	}
 
 	fl.Guard.LogAccess(ctx, caller, accessLogEntries...)

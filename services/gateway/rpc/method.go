@@ -276,6 +276,8 @@ func allowStatisticsToken(c *methodConfig) { c.TokenRight = apiv1.TokenRight_TOK
 
 func allowMinutesToken(c *methodConfig) { c.TokenRight = apiv1.TokenRight_TOKEN_RIGHT_MINUTES }
 
+func refuseTokens(c *methodConfig) { c.RefusesTokens = true }
+
 // calledAutomatically marks a method that pages call automatically, so that a call does not count as user activity.
 func calledAutomatically(c *methodConfig) { c.CalledAutomatically = true }
 

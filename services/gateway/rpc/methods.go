@@ -65,7 +65,7 @@ var (
 	ListEvents    = apiQuery(query.ListEvents, access.Reader.RedactEvents, asInMinutes)
 	ListRevisions = apiQuery(query.ListRevisions, noRedaction, aboutSides, asInMinutes)
 
-	// ListHeadlines returns a report's key figures. API tokens for statistics may call it.
+	// ListHeadlines returns a report's key figures. A token for figures may call it.
 	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, aboutSides, allowStatisticsToken, asInMinutes).
 			restrictedBy(access.RestrictHeadlines)
 	GetFacts               = apiQuery(query.GetFacts, access.Reader.RedactFacts, aboutSides, asInMinutes).restrictedBy(access.RestrictFacts)
@@ -181,7 +181,8 @@ var (
 	_ = command[*commandv1.ChooseTutor](onBehalfOf("participant"), selfOnly)
 	_ = command[*commandv1.EndMembership](onBehalfOf("participant"), afterCommit((*API).withdrawAccess)).
 		preparedBy((*API).prepareEndMembership)
-	_ = command[*commandv1.ResumeMembership](writtenOffline, afterCommit((*API).restoreAccess)).
+	// A former member's devices read the group again, and no token may give access.
+	_ = command[*commandv1.ResumeMembership](writtenOffline, refuseTokens, afterCommit((*API).restoreAccess)).
 		preparedBy((*API).checkMayReadmit)
 	_ = command[*commandv1.TakeTask](onBehalfOf("participant"), limitsMembers, writtenOffline).
 		allowTempLeaderIf(isMeetingTask)
@@ -245,8 +246,8 @@ var (
 	_ = command[*commandv1.ReturnFloor](onBehalfOf("participant"), allowSecretary, allowTempLeader)
 	_ = command[*commandv1.RecordContributions](onBehalfOf("contributions.by"), allowSecretary, allowTempLeader)
 	_ = command[*commandv1.CorrectContributions]().preparedBy((*API).addDecisionsOnItem)
-	// The ledger checks who wrote the contribution.
-	_ = command[*commandv1.WordContribution](onBehalfOf("by"), allowSecretary, allowTempLeader)
+	// The ledger checks who wrote the contribution. It would take a token, which has no seat, for the speaker.
+	_ = command[*commandv1.WordContribution](onBehalfOf("by"), allowSecretary, allowTempLeader, refuseTokens)
 	_ = command[*commandv1.WithdrawContribution](onBehalfOf("by"), denyFacilitator,
 		denyWithCode("gateway/words-of-speaker"))
 )

@@ -106,7 +106,7 @@ func (api *API) protectBallot(ctx context.Context, req *access.Request, cmd *com
 	}
 
 	for _, ballot := range decision.Ballots {
-		if isCallersBallot(ballot) && ballot.EnteredBy == "" {
+		if isCallersBallot(ballot) && ballot.EnteredBy == "" && ballot.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED {
 			return errVotedElsewhere
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"tavolo/internal/transport/call"
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
@@ -45,8 +46,11 @@ const noWorkspace = ""
 // no passkey passes too, unless the workspace requires one. The errors are account/passkey-needed and
 // account/passkey-missing.
 func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspace string) error {
+	if caller.APITokenID != "" {
+		return decider.Refuse("token/not-allowed")
+	}
 	if caller.Account == "" {
-		return nil // programs authenticate with tokens and have no passkeys
+		return nil // the operator has no passkey
 	}
 
 	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{

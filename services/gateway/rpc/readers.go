@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"slices"
+	"time"
 
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
@@ -21,7 +22,13 @@ func (api *API) getReaders(
 		return nil, err
 	}
 
-	view, me := nameReaders(rights.Rights, req.Initiative), reqCtx.ParticipantIn(access.Target(req))
+	tokens, err := bus.Call(ctx, api.Conn, peoplecall.ListTokens, &apiv1.ListTokensRequest{Workspace: req.Workspace})
+	if err != nil {
+		return nil, err
+	}
+
+	view := nameReaders(append(rights.Rights, rightsOfPrograms(tokens.Tokens, api.Now())...), req.Initiative)
+	me := reqCtx.ParticipantIn(access.Target(req))
 	if me == "" {
 		return view, nil
 	}
@@ -42,6 +49,19 @@ func (api *API) getReaders(
 		}
 	}
 	return view, nil
+}
+
+// rightsOfPrograms returns the valid tokens that facilitate, because they read all that a facilitator reads.
+func rightsOfPrograms(tokens []*apiv1.TokenView, now time.Time) (rights []*apiv1.RightView) {
+	for _, token := range tokens {
+		isValid := token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(now)
+		if isValid && token.Right == apiv1.TokenRight_TOKEN_RIGHT_FACILITATE {
+			rights = append(rights, &apiv1.RightView{
+				Account: token.Id, Name: token.Name, Initiative: token.Initiative, Grant: apiv1.Grant_GRANT_FACILITATE,
+			})
+		}
+	}
+	return rights
 }
 
 // nameReaders lists each account once, under its highest right. Namesakes both stay, because one could hide the other.

@@ -178,7 +178,12 @@ func ListOfMembers(handle Handler) Handler {
 
 // RequireEvaluator returns a refusal unless the caller is signed in and may read the department's role ledger (the list
 // of who had which role in each decision).
+//
+// It refuses a token, with which its creator could read the anonymous answers that an administrator must not.
 func RequireEvaluator(r *Request) error {
+	if r.Caller().APITokenID != "" {
+		return decider.Refuse("token/not-allowed")
+	}
 	if r.Caller().Account == "" {
 		return decider.Refuse("account/signed-out")
 	}

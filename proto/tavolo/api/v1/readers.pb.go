@@ -82,7 +82,7 @@ func (x *GetReadersRequest) GetInitiative() string {
 type ReadersView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The name of each account that can facilitate the initiative but not administer it, in alphabetical order. A lost
-	// name is empty.
+	// name is empty. The name of each valid token that facilitates the initiative is among them.
 	Facilitators []string `protobuf:"bytes,1,rep,name=facilitators,proto3" json:"facilitators,omitempty"`
 	// The same for each account that can administer it, and therefore also facilitate it.
 	Administrators []string `protobuf:"bytes,2,rep,name=administrators,proto3" json:"administrators,omitempty"`

@@ -33,7 +33,7 @@ const (
 	Capacity_CAPACITY_UNSPECIFIED Capacity = 0
 	// A participant.
 	Capacity_CAPACITY_PARTICIPANT Capacity = 1
-	// A facilitator, who runs the session.
+	// A facilitator, who runs the session, or a program with a facilitator's token.
 	Capacity_CAPACITY_FACILITATOR Capacity = 2
 	// The importer of minutes files.
 	Capacity_CAPACITY_IMPORT Capacity = 3

@@ -539,11 +539,13 @@ func (x *Opened) GetAt() *timestamppb.Timestamp {
 	return nil
 }
 
-// OpenedRequest records what a person opened.
+// OpenedRequest records what a person or a program opened.
 type OpenedRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the person's account.
+	// Id of the person's account. Empty: a program opened it.
 	Account string `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"`
+	// Id of the program's token.
+	Token string `protobuf:"bytes,3,opt,name=token,proto3" json:"token,omitempty"`
 	// The opened pages and files. The same one is stored once a day.
 	Opened        []*Opened `protobuf:"bytes,2,rep,name=opened,proto3" json:"opened,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -583,6 +585,13 @@ func (*OpenedRequest) Descriptor() ([]byte, []int) {
 func (x *OpenedRequest) GetAccount() string {
 	if x != nil {
 		return x.Account
+	}
+	return ""
+}
+
+func (x *OpenedRequest) GetToken() string {
+	if x != nil {
+		return x.Token
 	}
 	return ""
 }
@@ -723,11 +732,13 @@ func (x *EvaluatorsResponse) GetEvaluators() []*Evaluator {
 	return nil
 }
 
-// Evaluator is a person who can read a whole workspace, or could before.
+// Evaluator is a person or a program that can read a whole workspace, or could before.
 type Evaluator struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The name.
+	// Name of the person, or of the creator of the program's token. Empty for the operator and for an erased creator.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Name of the program's token. Empty for a person.
+	Program string `protobuf:"bytes,4,opt,name=program,proto3" json:"program,omitempty"`
 	// The person still has access.
 	Reads bool `protobuf:"varint,2,opt,name=reads,proto3" json:"reads,omitempty"`
 	// What the person opened, latest first.
@@ -769,6 +780,13 @@ func (*Evaluator) Descriptor() ([]byte, []int) {
 func (x *Evaluator) GetName() string {
 	if x != nil {
 		return x.Name
+	}
+	return ""
+}
+
+func (x *Evaluator) GetProgram() string {
+	if x != nil {
+		return x.Program
 	}
 	return ""
 }
@@ -889,11 +907,14 @@ func (x *LookedResponse) GetLooked() []*Looked {
 	return nil
 }
 
-// Looked is one page or file that an administrator opened.
+// Looked is one page or file that an administrator or a facilitating program opened.
 type Looked struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Name of the administrator. Empty: their data was deleted.
+	// Name of the administrator, or of the creator of the program's token. Empty: their data was deleted, or the operator
+	// created the token.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Name of the program's token. Empty for a person.
+	Program string `protobuf:"bytes,3,opt,name=program,proto3" json:"program,omitempty"`
 	// The page or file.
 	Opened        *Opened `protobuf:"bytes,2,opt,name=opened,proto3" json:"opened,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -933,6 +954,13 @@ func (*Looked) Descriptor() ([]byte, []int) {
 func (x *Looked) GetName() string {
 	if x != nil {
 		return x.Name
+	}
+	return ""
+}
+
+func (x *Looked) GetProgram() string {
+	if x != nil {
+		return x.Program
 	}
 	return ""
 }
@@ -986,9 +1014,10 @@ const file_tavolo_people_v1_evaluating_proto_rawDesc = "" +
 	"\x05about\x18\x04 \x01(\tR\x05about\x12\x10\n" +
 	"\x03day\x18\x05 \x01(\tR\x03day\x12!\n" +
 	"\vadministers\x18\xc8\x01 \x01(\bR\vadministers\x12+\n" +
-	"\x02at\x18\xc9\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"[\n" +
+	"\x02at\x18\xc9\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"q\n" +
 	"\rOpenedRequest\x12\x18\n" +
-	"\aaccount\x18\x01 \x01(\tR\aaccount\x120\n" +
+	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x14\n" +
+	"\x05token\x18\x03 \x01(\tR\x05token\x120\n" +
 	"\x06opened\x18\x02 \x03(\v2\x18.tavolo.people.v1.OpenedR\x06opened\"\x10\n" +
 	"\x0eOpenedResponse\"1\n" +
 	"\x11EvaluatorsRequest\x12\x1c\n" +
@@ -996,18 +1025,20 @@ const file_tavolo_people_v1_evaluating_proto_rawDesc = "" +
 	"\x12EvaluatorsResponse\x12;\n" +
 	"\n" +
 	"evaluators\x18\x01 \x03(\v2\x1b.tavolo.people.v1.EvaluatorR\n" +
-	"evaluators\"g\n" +
+	"evaluators\"\x81\x01\n" +
 	"\tEvaluator\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aprogram\x18\x04 \x01(\tR\aprogram\x12\x14\n" +
 	"\x05reads\x18\x02 \x01(\bR\x05reads\x120\n" +
 	"\x06opened\x18\x03 \x03(\v2\x18.tavolo.people.v1.OpenedR\x06opened\"O\n" +
 	"\rLookedRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12 \n" +
 	"\vinitiatives\x18\x02 \x03(\tR\vinitiatives\"B\n" +
 	"\x0eLookedResponse\x120\n" +
-	"\x06looked\x18\x01 \x03(\v2\x18.tavolo.people.v1.LookedR\x06looked\"N\n" +
+	"\x06looked\x18\x01 \x03(\v2\x18.tavolo.people.v1.LookedR\x06looked\"h\n" +
 	"\x06Looked\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aprogram\x18\x03 \x01(\tR\aprogram\x120\n" +
 	"\x06opened\x18\x02 \x01(\v2\x18.tavolo.people.v1.OpenedR\x06openedB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
 
 var (

@@ -109,7 +109,7 @@ func allowFetch(r *site.Request) error {
 
 // downloadFigures also serves the department's token for figures, which authentication admits to no other's file.
 func downloadFigures(r *site.Request) error {
-	if r.Caller().APITokenID == "" {
+	if !r.Caller().HasFiguresToken() {
 		if err := requireAdministrator(r, "SignedFigures"); err != nil {
 			return err
 		}

@@ -28,9 +28,10 @@ type EvaluatorsInput struct {
 	Evaluators  []Evaluator
 }
 
-// Evaluator is a person with read access for evaluating the department, with their entries in the access log.
+// Evaluator is a person or a program with read access for evaluating the department, with their entries in the access log.
 type Evaluator struct {
-	Name string
+	// Program is the name of a program's token, and Name then that of its creator.
+	Name, Program string
 	// HasAccess is false if the evaluator's access has ended.
 	HasAccess bool
 	// AccessLog has one entry per page or file that the evaluator viewed, newest first.
@@ -45,7 +46,8 @@ func evaluatorsPage(loc doc.Locale, input EvaluatorsInput) doc.Document {
 			accessKey = "page/readers-may-not"
 		}
 		accessLog := loc.BulletsOr(input.linesByDay(loc, evaluator.AccessLog), "page/readers-nothing")
-		document.Add(doc.NewSection("reader-"+doc.Itoa(i+1), doc.UserText(evaluator.Name), loc.Note(accessKey), accessLog))
+		title := doc.UserText(nameReader(loc, evaluator.Name, evaluator.Program))
+		document.Add(doc.NewSection("reader-"+doc.Itoa(i+1), title, loc.Note(accessKey), accessLog))
 	}
 
 	if len(input.Evaluators) == 0 {
@@ -55,6 +57,17 @@ func evaluatorsPage(loc doc.Locale, input EvaluatorsInput) doc.Document {
 	document.Add(loc.Note("page/readers-kept"))
 	doc.SetLevels(document.Blocks, 2)
 	return document
+}
+
+// nameReader names a program together with its token's creator, who could otherwise hide behind it.
+func nameReader(loc doc.Locale, person, program string) string {
+	switch {
+	case program == "":
+		return person
+	case person == "":
+		return loc.Say("page/readers-program", "program", program)
+	}
+	return loc.Say("page/readers-program-of", "program", program, "name", person)
 }
 
 func (in EvaluatorsInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (lines []doc.Line) {
@@ -137,7 +150,7 @@ func showEvaluators(r *site.Request) (err error) {
 
 	viewedIDsByGroup := map[string][]string{}
 	for _, evaluator := range list.Evaluators {
-		evaluatorRow := Evaluator{Name: evaluator.Name, HasAccess: evaluator.Reads}
+		evaluatorRow := Evaluator{Name: evaluator.Name, Program: evaluator.Program, HasAccess: evaluator.Reads}
 		for _, entry := range evaluator.Opened {
 			if groupID := entry.Initiative; groupID != "" {
 				groupRef := r.InitiativeOf(groupID)

@@ -33,6 +33,8 @@ type DataInput struct {
 type AdministratorAccess struct {
 	// Name is the administrator's name, or "" if their personal data has since been erased.
 	Name string
+	// Program is the name of her token, if a program read with it.
+	Program string
 	*peoplev1.Opened
 }
 
@@ -150,8 +152,8 @@ func (in DataInput) adminAccessLog(loc doc.Locale) []doc.Block {
 	var lines []doc.Line
 	logFormatter := EvaluatorsInput{Workspace: in.Workspace, Initiatives: in.Initiatives}
 	for _, entry := range in.Accesses {
-		administrator := doc.Piece{Text: entry.Name, Verbatim: true}
-		if entry.Name == "" {
+		administrator := doc.Piece{Text: nameReader(loc, entry.Name, entry.Program), Verbatim: true}
+		if administrator.Text == "" {
 			administrator = doc.Piece{Text: loc.Say("page/looked-somebody")}
 		}
 		viewedPageText := logFormatter.describeAccess(loc, entry.Opened)

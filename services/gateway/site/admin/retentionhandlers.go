@@ -67,7 +67,7 @@ func loadPersonalDataInput(r *site.Request) (input DataInput, err error) {
 	}
 	accessLog, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListAdminAccesses, accessLogReq)
 	for _, entry := range accessLog.GetLooked() {
-		input.Accesses = append(input.Accesses, AdministratorAccess{Name: entry.Name, Opened: entry.Opened})
+		input.Accesses = append(input.Accesses, AdministratorAccess{Name: entry.Name, Program: entry.Program, Opened: entry.Opened})
 	}
 
 	return input, err

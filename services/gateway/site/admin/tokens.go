@@ -21,16 +21,21 @@ import (
 // actionRevokeOnTokensPage is the form action that revokes a token on the tokens page.
 const actionRevokeOnTokensPage = "withdraw"
 
-// tokenKind pairs the permission of an API token with the form action that creates such a token.
+// tokenKind describes the form that creates one kind of API token.
 type tokenKind struct {
 	formAction string
 	permission apiv1.TokenRight
+	// explanation is the key of a text that says what the token reads, or "".
+	explanation string
 }
 
-// tokenKinds lists the kinds of API token that an administrator can create.
+// tokenKinds lists the kinds of API token that an administrator can create, the narrowest first.
 var tokenKinds = []tokenKind{
-	{"figures", apiv1.TokenRight_TOKEN_RIGHT_FIGURES}, {"feeds", apiv1.TokenRight_TOKEN_RIGHT_FEEDS},
-	{"minutes", apiv1.TokenRight_TOKEN_RIGHT_MINUTES},
+	{formAction: "figures", permission: apiv1.TokenRight_TOKEN_RIGHT_FIGURES},
+	{formAction: "feeds", permission: apiv1.TokenRight_TOKEN_RIGHT_FEEDS},
+	{formAction: "minutes", permission: apiv1.TokenRight_TOKEN_RIGHT_MINUTES},
+	{formAction: "evaluate", permission: apiv1.TokenRight_TOKEN_RIGHT_EVALUATE, explanation: "page/token-evaluates"},
+	{formAction: "facilitate", permission: apiv1.TokenRight_TOKEN_RIGHT_FACILITATE, explanation: "page/token-facilitates"},
 }
 
 func tokensPage(
@@ -103,8 +108,11 @@ func newTokenForms(
 			Time: &forms.Field{Label: loc.Say("page/token-last"), Value: defaultExpiry, Required: true},
 		}
 
-		// A token that imports minutes is limited to one group, which the user must choose.
-		if kind.permission == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
+		if kind.explanation != "" {
+			form.Explanation = loc.Say(kind.explanation) + " " + loc.Say("page/token-is-seen")
+		}
+
+		if kind.permission.NeedsInitiative() {
 			if len(groups) == 0 {
 				continue
 			}

@@ -192,7 +192,10 @@ func (db *DB) ChangeAccess(ctx context.Context, fn func(tx *Tx) error) error {
 		if err := fn(tx); err != nil {
 			return err
 		}
-		return tx.endOwnEvaluations()
+		if err := tx.endOwnEvaluations(); err != nil {
+			return err
+		}
+		return tx.endTokensWithoutCreator()
 	})
 
 	db.announceAccessChange(noDevice) // matches no device, so the gateways only clear their caches

@@ -115,7 +115,8 @@ CREATE TABLE IF NOT EXISTS coded (
 ) STRICT, WITHOUT ROWID;
 
 -- What evaluators opened (opened), and what administrators opened in groups to which they do not belong (looked).
--- looked has no foreign key to the account: after an administrator's erasure only the name is gone.
+-- looked has no foreign key to the account: after an administrator's erasure only the name is gone. It also has what
+-- programs opened, with the id of their token as the account.
 CREATE TABLE IF NOT EXISTS opened (
 	workspace  TEXT NOT NULL,
 	account    TEXT NOT NULL REFERENCES account (id),

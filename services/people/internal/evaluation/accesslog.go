@@ -1,6 +1,7 @@
 package evaluation
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"slices"
@@ -18,8 +19,8 @@ const (
 	// accessRetentionYears is how long entries of the access log are kept. Two years let people ask about the previous
 	// year's evaluation.
 	accessRetentionYears = 2
-	// maxListedAccesses is the maximum length of a list of access log entries. Each evaluator has their own list. All
-	// administrators share one list.
+	// maxListedAccesses is the maximum length of a list of access log entries. Each evaluator and each program has
+	// its own list. All administrators share one list.
 	maxListedAccesses = 500
 )
 
@@ -28,14 +29,14 @@ const (
 type accessLog struct{ db *accountdb.DB }
 
 func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*peoplev1.OpenedResponse, error) {
-	if !valid.UUID(req.Account) || len(req.Opened) > valid.MaxItems || slices.ContainsFunc(req.Opened, isInvalidEntry) {
+	if !valid.UUID(cmp.Or(req.Account, req.Token)) || len(req.Opened) > valid.MaxItems || slices.ContainsFunc(req.Opened, isInvalidEntry) {
 		return nil, valid.ErrMalformed
 	}
 
 	now := l.db.Now()
 	return &peoplev1.OpenedResponse{}, l.db.Write(ctx, func(tx accountdb.Conn) error {
 		for _, page := range req.Opened {
-			if err := recordPage(tx, req.Account, page, now); err != nil {
+			if err := recordPage(tx, req, page, now); err != nil {
 				return err
 			}
 		}
@@ -50,20 +51,20 @@ func isInvalidEntry(entry *peoplev1.Opened) bool {
 	return !hasRequiredIDs || len(entry.Initiative) > valid.MaxIDBytes || len(entry.About) > maxAboutBytes
 }
 
-// recordPage logs that an account opened a page, at most once per day. There are two access logs: the table "looked"
-// for administrators, and the table "opened" for evaluators.
-func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now time.Time) error {
+// recordPage logs that a reader opened a page, at most once per day. There are two access logs: the table "looked"
+// for administrators and programs, and the table "opened" for evaluators, whose rows need an account.
+func recordPage(tx accountdb.Conn, by *peoplev1.OpenedRequest, page *peoplev1.Opened, now time.Time) error {
 	today := italy.Day(now)
 
-	if page.Administers {
+	if page.Administers || by.Account == "" {
 		return tx.Exec(`INSERT INTO looked (workspace, account, day, initiative, kind, about, at)
 			VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
-			page.Workspace, account, today, page.Initiative, page.Kind, page.About, now.Unix())
+			page.Workspace, cmp.Or(by.Account, by.Token), today, page.Initiative, page.Kind, page.About, now.Unix())
 	}
 
 	return tx.Exec(`INSERT INTO opened (workspace, account, day, initiative, kind, about)
 		VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
-		page.Workspace, account, today, page.Initiative, page.Kind, page.About)
+		page.Workspace, by.Account, today, page.Initiative, page.Kind, page.About)
 }
 
 // DeleteExpiredAccesses deletes the entries of both access logs that are older than two years.
@@ -100,28 +101,59 @@ func (l accessLog) listEvaluators(
 	}
 
 	for i, account := range accounts {
-		if evaluators[i].Opened, err = l.openedPages(ctx, req.Workspace, account); err != nil {
+		if evaluators[i].Opened, err = l.openedPages(ctx, "opened", req.Workspace, account); err != nil {
 			return nil, err
 		}
 	}
 
-	return &peoplev1.EvaluatorsResponse{Evaluators: evaluators}, nil
+	programs, err := l.evaluatingPrograms(ctx, req.Workspace)
+	return &peoplev1.EvaluatorsResponse{Evaluators: append(evaluators, programs...)}, err
 }
 
-func (l accessLog) openedPages(ctx context.Context, workspace, account string) ([]*peoplev1.Opened, error) {
-	// The table "opened" is the evaluators' access log. "about" is the id of the meeting, decision or file shown.
-	query := l.db.Read(ctx).Query(`SELECT workspace, day, initiative, kind, about FROM opened
+func (l accessLog) openedPages(ctx context.Context, table, workspace, reader string) ([]*peoplev1.Opened, error) {
+	// "about" is the id of the meeting, decision or file shown.
+	query := l.db.Read(ctx).Query(`SELECT workspace, day, initiative, kind, about FROM `+table+`
 		WHERE workspace = ? AND account = ? ORDER BY day DESC, initiative, kind, about LIMIT ?`,
-		workspace, account, maxListedAccesses)
+		workspace, reader, maxListedAccesses)
 	return sqlq.Messages(query, func(row *sql.Rows, page *peoplev1.Opened) error {
 		return row.Scan(&page.Workspace, &page.Day, &page.Initiative, &page.Kind, &page.About)
 	})
 }
 
+// listAdministratorAccesses limits the entries of people and those of programs separately, because a program that reads
+// every day would push the people's out of the list.
 func (l accessLog) listAdministratorAccesses(
 	ctx context.Context, req *peoplev1.LookedRequest,
 ) (*peoplev1.LookedResponse, error) {
-	where, args := `workspace = ?`, []any{req.Workspace}
+	programs, err := l.programs(ctx, req.Workspace, apiv1.TokenRight_TOKEN_RIGHT_FACILITATE)
+	if err != nil {
+		return nil, err
+	}
+
+	accesses, err := l.looked(ctx, req, `looked.account NOT IN (SELECT id FROM token)`)
+	if err != nil {
+		return nil, err
+	}
+	for _, program := range programs {
+		ofProgram, err := l.looked(ctx, req, `looked.account = ?`, program.token)
+		if err != nil {
+			return nil, err
+		}
+		for _, access := range ofProgram {
+			access.Name, access.Program = program.creator, program.name
+		}
+		accesses = append(accesses, ofProgram...)
+	}
+
+	slices.SortStableFunc(accesses, func(a, b *peoplev1.Looked) int { return b.Opened.At.AsTime().Compare(a.Opened.At.AsTime()) })
+	return &peoplev1.LookedResponse{Looked: accesses}, nil
+}
+
+func (l accessLog) looked(
+	ctx context.Context, req *peoplev1.LookedRequest, where string, args ...any,
+) ([]*peoplev1.Looked, error) {
+	where += ` AND workspace = ?`
+	args = append(args, req.Workspace)
 	if len(req.Initiatives) > 0 {
 		where += ` AND initiative IN (` + sqlq.Repeat("?", len(req.Initiatives)) + `)`
 		for _, initiative := range req.Initiatives {
@@ -135,7 +167,7 @@ func (l accessLog) listAdministratorAccesses(
 		ORDER BY at DESC, initiative, kind, about LIMIT ?`, append(args, maxListedAccesses)...)
 
 	namesByAccount := map[string]string{}
-	accesses, err := sqlq.Messages(query, func(row *sql.Rows, access *peoplev1.Looked) error {
+	return sqlq.Messages(query, func(row *sql.Rows, access *peoplev1.Looked) error {
 		var account string
 		var encryptedName []byte // nil if the administrator's account was erased
 		openedPage := &peoplev1.Opened{Workspace: req.Workspace, Administers: true}
@@ -148,6 +180,4 @@ func (l accessLog) listAdministratorAccesses(
 		access.Opened, access.Name = openedPage, namesByAccount[account]
 		return err
 	})
-
-	return &peoplev1.LookedResponse{Looked: accesses}, err
 }

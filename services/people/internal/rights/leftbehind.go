@@ -12,8 +12,9 @@ import (
 	"tavolo/services/people/internal/valid"
 )
 
-// Tokens and subscriptions outlast their maker's right, because the department's programs and associations rely on them.
-// The maker may still know their secrets, so the administrators are shown which they are.
+// Subscriptions, and tokens that carry no person's grant, outlast their maker's right, because the department's
+// programs and associations rely on them. The maker may still know their secrets, so the administrators are shown
+// which they are.
 
 func (r elevatedPermissions) noteSubscription(
 	ctx context.Context, req *peoplev1.NoteSubscriptionRequest,

@@ -1,11 +1,13 @@
 package rights_test
 
 import (
+	"slices"
 	"testing"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -34,7 +36,38 @@ func eraseAtOnce(s *Server, person Person) {
 	}
 }
 
-func TestInvitationsEndWithTheirMakersRight(t *testing.T) {
+// createTokens returns the hashes of a token of each kind.
+func createTokens(s *Server, creator string) map[apiv1.TokenRight][]byte {
+	s.T.Helper()
+
+	secrets := map[apiv1.TokenRight][]byte{}
+	for number := int32(1); apiv1.TokenRight_name[number] != ""; number++ {
+		token := &apiv1.CreateTokenRequest{
+			Workspace: "dsm", Name: "Gestionale", Right: apiv1.TokenRight(number), ExpiresAt: timestamppb.New(s.Now().Add(Week)),
+		}
+		if token.Right.NeedsInitiative() {
+			token.Initiative = "orari"
+		}
+		secrets[token.Right] = Hash(creator + token.Right.String())
+		Must(s, peoplecall.StoreToken, &peoplev1.KeepTokenRequest{Account: creator, Secret: secrets[token.Right], Token: token})
+	}
+	return secrets
+}
+
+func wantTokens(s *Server, secrets map[apiv1.TokenRight][]byte, ended ...apiv1.TokenRight) {
+	s.T.Helper()
+	for right, secret := range secrets {
+		want := ""
+		if slices.Contains(ended, right) {
+			want = "token/withdrawn"
+		}
+		if got := decider.CodeOf(ErrorOf(Call(s, peoplecall.IdentifyToken, &peoplev1.IdentifyTokenRequest{Secret: secret}))); got != want {
+			s.T.Errorf("%v: refusal %q, want %q", right, got, want)
+		}
+	}
+}
+
+func TestInvitationsAndGrantsEndWithTheirMakersRight(t *testing.T) {
 	t.Parallel()
 	withdraw := func(initiative string) func(*Server, Person, Person) {
 		return func(s *Server, giver, _ Person) {
@@ -91,7 +124,14 @@ func TestInvitationsEndWithTheirMakersRight(t *testing.T) {
 				wantInGroup = ""
 			}
 
+			hers, operators := createTokens(s, giver.Account), createTokens(s, "")
+			if c.administers {
+				wantTokens(s, hers)
+			}
+
 			c.endRight(s, giver, dina)
+			wantTokens(s, hers, apiv1.TokenRight_TOKEN_RIGHT_FACILITATE, apiv1.TokenRight_TOKEN_RIGHT_EVALUATE)
+			wantTokens(s, operators)
 			if c.administers {
 				WantCode(t, enterWith(s, "spare"), "account/invitation-ended")
 			}

@@ -38,7 +38,8 @@ func (t apiTokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*
 		return nil, err
 	}
 
-	return token, t.db.Write(ctx, func(tx accountdb.Conn) error {
+	// ChangeAccess ends the token at once if its creator has lost her right since the gateway checked it.
+	return token, t.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		err := tx.Query(`SELECT count(*) FROM token WHERE workspace = ? AND withdrawn = 0 AND expires > ?`,
 			token.Workspace, now.Unix()).RequireBelow(maxTokens, decider.Refuse("token/too-many"))
 		if err != nil {
@@ -76,9 +77,8 @@ func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, 
 	if settings.ExpiresAt == nil || lifetime <= 0 || lifetime > maxTokenAge {
 		return nil, decider.Refuse("token/last-day")
 	}
-	// Most tokens cover the whole workspace, so they must not name an initiative.
 	hasValidScope := settings.Initiative == ""
-	if settings.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES { // a token for importing minutes needs an initiative
+	if settings.Right.NeedsInitiative() {
 		hasValidScope = valid.ID(settings.Initiative)
 	}
 	if !hasValidScope {

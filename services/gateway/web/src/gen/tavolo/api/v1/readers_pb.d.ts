@@ -34,7 +34,7 @@ export declare type GetReadersRequestJson = {
 export declare type ReadersViewJson = {
   /**
    * The name of each account that can facilitate the initiative but not administer it, in alphabetical order. A lost
-   * name is empty.
+   * name is empty. The name of each valid token that facilitates the initiative is among them.
    *
    * @generated from field: repeated string facilitators = 1;
    */
