@@ -9,14 +9,20 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/internal/testkit/testclock"
 	"tavolo/internal/transport/call/apipath"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
@@ -30,6 +36,26 @@ type guideRequest struct {
 	Request json.RawMessage `json:"request"`
 }
 
+// apiGuide returns the blocks of docs/api.md as a reader without a token runs them: the trial server's come first. Its
+// date is that of the server's clock.
+func apiGuide(t *testing.T) []guideBlock {
+	t.Helper()
+
+	blocks := guideBlocks(t, "api.md", "sh")
+	setUp := blockWith(t, blocks, "operator-token")
+	date := guideBlock{code: "date() { echo " + testclock.Now().UTC().Truncate(24*time.Hour).Format(time.RFC3339) + "; }\n"}
+	return slices.Concat([]guideBlock{date, blocks[setUp]}, blocks[:setUp], blocks[setUp+1:])
+}
+
+func blockWith(t *testing.T, blocks []guideBlock, code string) int {
+	t.Helper()
+	i := slices.IndexFunc(blocks, func(block guideBlock) bool { return strings.Contains(block.code, code) })
+	if i < 0 {
+		t.Fatalf("the guide has no block with %q", code)
+	}
+	return i
+}
+
 func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 	t.Parallel()
 
@@ -38,8 +64,11 @@ func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 	front := httptest.NewServer(recorder)
 	defer front.Close()
 
-	shell := guideShell{t: t, env: []string{"TAVOLO=" + front.URL, "TOKEN=" + server.OperatorToken(), "TMPDIR=" + t.TempDir()}}
-	printed := shell.run(append(guideBlocks(t, "api.md", "sh"), guideBlock{code: `echo "$feed_token" "$next"` + "\n"})...)
+	shell := shellBeside(t, server)
+	shell.env = []string{"TAVOLO=" + front.URL, "TAVOLO_SERVER=" + server.URL, "TMPDIR=" + t.TempDir()}
+	printed := shell.run(append(apiGuide(t), guideBlock{code: `echo "$TOKEN" "$next"` + "\n"})...)
+	ExpectTexts(t, "the table", string(ReadFile(t, filepath.Join(shell.dir, "decisions.csv"))), "centre,m2,d3,area,rehabilitation")
+
 	recorded := recorder.examples(t, server)
 	if *recordExamples {
 		if err := os.WriteFile(examplesFile, recorded, 0o644); err != nil {
@@ -55,19 +84,25 @@ func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 
 	server.Stop()
 	server.Start()
-	feedToken, next, _ := strings.Cut(strings.TrimSpace(printed), " ")
+	token, next, _ := strings.Cut(strings.TrimSpace(printed), " ")
+	program := &Browser{Server: server.Browser().Server, Client: &http.Client{Transport: Bearer(token)}}
+	program.SendAll(&commandv1.RecordFollowUp{
+		Workspace: "dsm-lago", Decision: "centre:m2:d1", Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_REVERSED,
+		OtherBody: ClearText("The management"), Reason: ClearText("No staff can come."),
+	})
+
 	var page []byte
 	Until(t, "the feed has the reversal", func() bool {
-		_, page = server.Get(feedToken, next[strings.Index(next, "/v1/"):])
+		_, page = server.Get("", next[strings.Index(next, "/public/"):])
 		return bytes.Contains(page, []byte("ENTRY_KIND_REVERSED"))
 	})
-	ExpectTexts(t, "the next page after a restart", string(page), "!centre:m1:d3")
+	ExpectTexts(t, "the next page after a restart", string(page), "!centre:m2:d3")
 
-	_, why := server.Get(server.OperatorToken(), "/v1/workspaces/dsm-lago/decisions/centre:m1:d1/why/u1")
+	_, why := server.Get(token, "/v1/workspaces/dsm-lago/decisions/centre:m2:d1/why/u1")
 	ExpectTexts(t, "the reason by GET, in the default language", string(why), "Il gruppo aveva deciso")
 }
 
-// requestRecorder keeps the operator's calls that the gateway accepts. Those with a cookie would not work on another server.
+// requestRecorder keeps the calls with a token that the gateway accepts. Those with a cookie would not work on another server.
 type requestRecorder struct {
 	gateway  http.Handler
 	mu       sync.Mutex
@@ -100,23 +135,42 @@ func (rec *requestRecorder) examples(t *testing.T, server *NodeServer) []byte {
 
 	var lines []string
 	for _, request := range rec.accepted {
-		line, err := json.Marshal(request)
-		if err != nil {
-			t.Fatal(err)
+		requests := []guideRequest{request}
+		switch request.Path {
+		case apipath.MinutesServiceImportMinutes: // a file cannot choose pseudonyms, so everyone is enrolled before it
+			requests = []guideRequest{enrolEveryone(t, server), request}
+		case apipath.InitiativeServiceEnrolParticipants:
+			continue
 		}
-		lines = append(lines, string(line))
+
+		for _, request := range requests {
+			line, err := json.Marshal(request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			lines = append(lines, string(line))
+		}
 	}
-	file := regexp.MustCompile(`,"atLeastSequence":"\d+"`).ReplaceAllString("[\n"+strings.Join(lines, ",\n")+"\n]\n", "")
+	return regexp.MustCompile(`,"atLeastSequence":"\d+"`).ReplaceAll([]byte("[\n"+strings.Join(lines, ",\n")+"\n]\n"), nil)
+}
+
+func enrolEveryone(t *testing.T, server *NodeServer) guideRequest {
+	t.Helper()
 
 	var group struct {
-		Participants []struct{ Ref, Participant string }
+		Participants []struct{ Ref, Name, Constituency, Participant string }
 	}
 	server.CallJSON(apipath.InitiativeServiceGetInitiative, `{"workspace":"dsm-lago","initiative":"centre"}`, &group)
+
+	var enrolments []string
 	for _, person := range group.Participants {
-		ref := fmt.Sprintf(`"ref":{"clear":%q}`, person.Ref)
-		file = strings.Replace(file, ref, fmt.Sprintf(`%s,"drawnParticipant":%q`, ref, person.Participant), 1)
+		if person.Name != "Dora" { // she has signed in by herself
+			enrolments = append(enrolments, fmt.Sprintf(`{"ref":{"clear":%q},"drawnParticipant":%q,"name":{"clear":%q},"constituency":%q}`,
+				person.Ref, person.Participant, person.Name, person.Constituency))
+		}
 	}
-	return []byte(file)
+	request := `{"workspace":"dsm-lago","initiative":"centre","enrolments":[` + strings.Join(enrolments, ",") + `]}`
+	return guideRequest{apipath.InitiativeServiceEnrolParticipants, []byte(request)}
 }
 
 func TestDocsExamples_WorkAsTheyStand(t *testing.T) {

@@ -2,7 +2,6 @@ package publishing
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"tavolo/services/tavolo/node"
@@ -12,9 +11,11 @@ import (
 func TestAPIGuide_WrongTurnsNameTheirCause(t *testing.T) {
 	t.Parallel()
 
-	blocks := guideBlocks(t, "api.md", "sh")
-	firstVote := slices.IndexFunc(blocks, func(block guideBlock) bool { return strings.Contains(block.code, "PoseDecision") })
-	server := StartServer(t, node.Options{})
-	shell := guideShell{t: t, env: []string{"TAVOLO=" + server.URL, "TOKEN=" + server.OperatorToken(), "TMPDIR=" + t.TempDir()}}
-	shell.run(append(blocks[:firstVote], guideBlock{code: string(ReadFile(t, "testdata/wrong-turns.sh"))})...)
+	blocks := apiGuide(t)
+	meeting, member := blocks[:blockWith(t, blocks, "PoseDecision")], blocks[blockWith(t, blocks, "AccountService/Enter")]
+	wrongTurns := guideBlock{code: string(ReadFile(t, "testdata/wrong-turns.sh"))}
+
+	shell := shellBeside(t, StartServer(t, node.Options{}))
+	shell.env = append(shell.env, "TMPDIR="+t.TempDir())
+	shell.run(slices.Concat(meeting, []guideBlock{member, wrongTurns})...)
 }

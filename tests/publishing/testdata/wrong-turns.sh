@@ -1,4 +1,4 @@
-# Continues docs/api.md after Dora has signed in.
+# Continues docs/api.md in the open meeting, after Dora has signed in.
 
 # refused CODE FIELD WORDS checks the response on its standard input.
 refused() {
@@ -9,9 +9,11 @@ refused() {
   esac
 }
 
+echo '{"workspace": "dsm-lago", "session": "centre:m2", "seats": [{"participant": "'$dora'"}]}' | call SessionService/SeatParticipants
+
 # Ada is seated, but this vote lists her without "present".
-vote='"workspace": "dsm-lago", "decision": "centre:m1:d9"'
-echo "{$vote"', "item": "centre:i1", "question": {"clear": "Tea?"}}' | call DecisionService/PoseDecision
+vote='"workspace": "dsm-lago", "decision": "centre:m2:d9"'
+echo "{$vote"', "item": "centre:i2", "question": {"clear": "Tea?"}}' | call DecisionService/PoseDecision
 echo "{$vote"', "charter": {"rule": {"method": "METHOD_MAJORITY"}}}' | call DecisionService/WriteCharter
 call DecisionService/OpenVoting <<END
 {$vote, "electors": [{"participant": "$ada", "standing": "STANDING_BINDING_VOTE", "weight": "1"},
@@ -28,11 +30,14 @@ ballot $dora | post $cast | refused account/signed-out 'Authorization' 'Bearer'
 ballot $dora | post $cast -H 'Accept: text/html' | refused account/signed-out 'Authorization' 'invitation link'
 ballot $dora | post $cast -H "Authorization: $TOKEN" | refused account/token-unknown 'Authorization' 'Bearer …'
 ballot $dora | post $cast -H "Authorization: Bearer ${TOKEN%?}" | refused account/token-unknown 'Authorization' 'copied all'
-echo {} | call AccountService/Rename | refused account/signed-out 'Authorization' 'no account'
+echo {} | call AccountService/Invite | refused token/not-allowed 'Authorization' 'gives anyone access'
+echo '{"workspace": "dsm-lago"}' | call RoleService/ListRoles | refused gateway/not-permitted 'initiative' 'is missing'
+echo {} | post AccountService/Rename -H "Authorization: Bearer $(cat tavolo-data/operator-token)" |
+  refused account/signed-out 'Authorization' 'no account'
 ballot "" | as dora $cast | refused gateway/for-oneself 'ballots[0].participant' 'is missing'
 ballot Dora | as dora $cast | refused gateway/for-oneself 'ballots[0].participant' 'not a short id or a name'
 ballot $ada | as dora $cast | refused gateway/for-oneself 'ballots[0].participant' 'own cookie'
-ballot $dora | sed s/centre:m1:// | as dora $cast | refused gateway/not-permitted 'decision' 'full id'
+ballot $dora | sed s/centre:m2:// | as dora $cast | refused gateway/not-permitted 'decision' 'full id'
 echo {} | as dora RoleService/ListRoles | refused gateway/not-permitted 'workspace' 'is missing'
 echo "{$vote}" | as dora DecisionService/CloseVoting | refused gateway/not-permitted 'null' 'permission'
 ballot "" | call $cast | jq -er '.message | startswith("The field \"ballots[0].participant\" is missing")'
