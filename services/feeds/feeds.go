@@ -10,7 +10,8 @@
 //
 // Invariants:
 //   - An entry keeps its number in this installation. Numbers are never reused, and have a gap only after a
-//     restore (order.go, restores.go). They are in feeds.db, which backups must include.
+//     restore or the erasure of a department (order.go, restores.go, workspaces.go). They are in feeds.db, which
+//     backups must include.
 //   - A reader that continues after the last number it has seen gets every later entry of its subscription, after
 //     any pause, across restarts and rebuilds of the views.
 //   - No reader gets an entry whose initiative is not public at that moment. The entry keeps its number, and

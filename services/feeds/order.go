@@ -172,7 +172,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, response *feedv1.FeedE
 	fetchedAt := idx.clock() // before the write, so that an entry's age in the cache includes the wait for the disk
 	err := sqlq.Write(ctx, idx.store.db, func(tx sqlq.Conn) error {
 		var lastNumber int64
-		if err := tx.Query(`SELECT coalesce(max(n), 0) FROM entry`).Scan(&lastNumber); err != nil {
+		if err := tx.Query(lastNumberQuery).Scan(&lastNumber); err != nil {
 			return err
 		}
 

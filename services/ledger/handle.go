@@ -238,6 +238,9 @@ func (l *Ledger) decideAndAppend(
 	}
 
 	if createsWorkspace := batch.Commands[0].GetFoundWorkspace() != nil; createsWorkspace {
+		if err := l.checkNewWorkspace(workspace); err != nil {
+			return nil, err
+		}
 		if err := l.log.Create(ctx, workspace); err != nil {
 			return nil, err
 		}

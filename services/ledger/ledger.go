@@ -38,6 +38,8 @@ type Options struct {
 	// CheckDiskSpace returns a refusal if the disk is too full to record more commands. The ledger passes that refusal
 	// to the client. If CheckDiskSpace is nil, there is no check.
 	CheckDiskSpace func() error
+	// CheckNewWorkspace returns a refusal if an id may not be given to a new workspace. If it is nil, there is no check.
+	CheckNewWorkspace func(workspace string) error
 	// Replicas is the number of cluster servers that store the log of a new workspace. 0 means 1.
 	Replicas int
 }
@@ -56,6 +58,8 @@ type Ledger struct {
 	lastDiskCheck  testWriteResult // the cached outcome of the latest test write to the event log's disk
 	gapSearch      sync.Mutex      // one search at a time, because each reads a whole log
 
+	checkNewWorkspace func(workspace string) error
+
 	stop func()
 }
 
@@ -68,11 +72,14 @@ func Start(o Options) (*Ledger, error) {
 
 	l := &Ledger{
 		log: log, clock: o.Clock, cache: newAggregateCache(), checkDiskSpace: o.CheckDiskSpace,
-		logger: cmp.Or(o.Logger, slog.Default()), conn: o.Conn,
+		logger: cmp.Or(o.Logger, slog.Default()), conn: o.Conn, checkNewWorkspace: o.CheckNewWorkspace,
 		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
 	}
 	if l.checkDiskSpace == nil {
 		l.checkDiskSpace = func() error { return nil }
+	}
+	if l.checkNewWorkspace == nil {
+		l.checkNewWorkspace = func(string) error { return nil }
 	}
 	if l.clock == nil {
 		l.clock = time.Now

@@ -78,6 +78,7 @@ var notDrawn = map[string]string{
 	"organisation":            "no query shows the address",
 	"link":                    "no query of the API shows a letter's link",
 	"passkey":                 "passkeys need a host name, and the machines have only addresses",
+	"workspace":               "the tests of erased departments try it",
 	"login":                   "it needs the department's login provider",
 }
 

@@ -61,7 +61,7 @@ const (
 var IDCounts = map[Kind]int{
 	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2, AnswerLink: 3, Departure: 3, Removal: 3,
 	Request: 1, SignIn: 2, Right: 3, Invitation: 1, Token: 1, Passkey: 2, Card: 2, RecoveryWords: 2, Login: 2,
-	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1, Answers: 2,
+	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1, Answers: 2, Workspace: 1,
 }
 
 // NoMembership is the Grant of a right whose membership was deleted. 0 is that of a blocked person.

@@ -81,7 +81,7 @@ func checksum(content []byte) string {
 
 func (c Citation) localDepartments() (ids []string) {
 	for _, department := range c.Departments {
-		if department.SignedAt == nil {
+		if department.SignedAt == nil && !department.Erased {
 			ids = append(ids, department.Id)
 		}
 	}

@@ -192,10 +192,12 @@ type CitedDepartment struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of its workspace.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Its name when the table was cited.
+	// Its name when the table was cited. Empty if the department was erased.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	// Only for a department of another server: when that server signed its figures.
-	SignedAt      *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=signed_at,json=signedAt,proto3" json:"signed_at,omitempty"`
+	SignedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=signed_at,json=signedAt,proto3" json:"signed_at,omitempty"`
+	// The operator has since erased the department, so a reader needs no right to it.
+	Erased        bool `protobuf:"varint,4,opt,name=erased,proto3" json:"erased,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -249,6 +251,13 @@ func (x *CitedDepartment) GetSignedAt() *timestamppb.Timestamp {
 		return x.SignedAt
 	}
 	return nil
+}
+
+func (x *CitedDepartment) GetErased() bool {
+	if x != nil {
+		return x.Erased
+	}
+	return false
 }
 
 // CiteRequest stores a citation, unless one with its id exists.
@@ -373,11 +382,12 @@ const file_tavolo_people_v1_citations_proto_rawDesc = "" +
 	"\n" +
 	"created_at\x18\f \x01(\v2\x1a.google.protobuf.TimestampR\tcreatedAt\x12\x16\n" +
 	"\x06sha256\x18\r \x01(\tR\x06sha256\x12\x12\n" +
-	"\x04file\x18\x0e \x01(\fR\x04file\"n\n" +
+	"\x04file\x18\x0e \x01(\fR\x04file\"\x86\x01\n" +
 	"\x0fCitedDepartment\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x127\n" +
-	"\tsigned_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bsignedAt\"_\n" +
+	"\tsigned_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bsignedAt\x12\x16\n" +
+	"\x06erased\x18\x04 \x01(\bR\x06erased\"_\n" +
 	"\vCiteRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x126\n" +
 	"\bcitation\x18\x02 \x01(\v2\x1a.tavolo.people.v1.CitationR\bcitation\"!\n" +

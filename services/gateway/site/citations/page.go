@@ -120,6 +120,9 @@ func (p page) departments() []doc.Block {
 		if department.SignedAt != nil {
 			name = p.Say("page/citation-other-server", "name", name, "day", p.Date(department.SignedAt))
 		}
+		if department.Erased {
+			name = p.Say("page/citation-erased", "id", typed.Isolate(department.Id))
+		}
 		lines = append(lines, doc.Plain(name))
 	}
 	slices.SortFunc(lines, func(a, b doc.Line) int { return alphabet.Compare(doc.PlainText(a), doc.PlainText(b)) })

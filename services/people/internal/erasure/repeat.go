@@ -47,6 +47,9 @@ func (e *Eraser) applyList(ctx context.Context) error {
 
 	return e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		for _, entry := range e.db.Erased.Latest(erased.Request) {
+			if e.db.Erased.HasWorkspace(entry.Plan.Workspace) {
+				continue
+			}
 			if err := repeatRequest(tx, entry); err != nil {
 				return err
 			}
@@ -81,6 +84,9 @@ func (e *Eraser) repeatPastErasures(ctx context.Context) error {
 	var participants []*peoplev1.Seat
 	for _, entry := range e.db.Erased.People() {
 		for _, ids := range entry.Seats {
+			if e.db.Erased.HasWorkspace(ids[0]) { // it has no log that could record the erasure
+				continue
+			}
 			participants = append(participants, &peoplev1.Seat{Workspace: ids[0], Initiative: ids[1], Participant: ids[2]})
 		}
 

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// maxCitations is how many new citations an account may create within citationWindow. No one can delete a
+	// maxCitations is how many new citations an account may create within citationWindow. No evaluator can delete a
 	// citation, so a limit without a window would stop an evaluator for good.
 	maxCitations   = 200
 	citationWindow = 365 * 24 * time.Hour

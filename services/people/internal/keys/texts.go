@@ -51,6 +51,9 @@ func (t encryptionHandler) seal(ctx context.Context, req *peoplev1.SealRequest) 
 	if err := validateSealRequest(req); err != nil {
 		return nil, err
 	}
+	if err := t.store.Erased.CheckWorkspace(req.Workspace); err != nil {
+		return nil, err
+	}
 
 	resp := &peoplev1.SealResponse{Sealed: make([]*eventv1.Sealed, len(req.Words))}
 	var keysToStore []newKey
@@ -239,6 +242,9 @@ func (t encryptionHandler) destroy(
 // pseudonym. Short ids are compared byte by byte.
 func (t encryptionHandler) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
 	if err := checkBatch(req.Workspace, len(req.Refs)+int(req.Unnamed)); err != nil {
+		return nil, err
+	}
+	if err := t.store.Erased.CheckWorkspace(req.Workspace); err != nil {
 		return nil, err
 	}
 	if !valid.ID(req.Initiative) {

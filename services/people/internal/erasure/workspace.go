@@ -1,0 +1,115 @@
+package erasure
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"tavolo/internal/storage/erased"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/evaluation"
+)
+
+// EraseWorkspace deletes what a stopped database has about a department, and the accounts that have no right elsewhere.
+// It is idempotent. The tables come from the schema, so that it also covers those that are added later.
+func EraseWorkspace(ctx context.Context, db *accountdb.DB, list *erased.Writer, workspace string) error {
+	err := db.Write(ctx, func(conn accountdb.Conn) error {
+		if err := conn.Exec(`PRAGMA defer_foreign_keys = ON`); err != nil { // the tables come in no particular order
+			return err
+		}
+
+		accounts, err := accountsOfWorkspace(conn, list, workspace)
+		if err != nil {
+			return err
+		}
+		if err := deleteWorkspaceRows(conn, workspace); err != nil {
+			return err
+		}
+		if err := evaluation.EraseCitations(conn, workspace); err != nil {
+			return err
+		}
+		return removeAccounts(&accountdb.Tx{Conn: conn}, list, accounts, workspace)
+	})
+	if err != nil {
+		return fmt.Errorf("erase a workspace from the accounts: %w", err)
+	}
+	return db.Rewrite(ctx)
+}
+
+func tablesWithColumn(conn accountdb.Conn, column string) ([]string, error) {
+	return conn.Query(`SELECT t.name FROM sqlite_schema AS t, pragma_table_info(t.name) AS c
+		WHERE t.type = 'table' AND c.name = ?`, column).Strings()
+}
+
+// accountsOfWorkspace includes the accounts whose right has ended earlier. Only the list may still know of those.
+func accountsOfWorkspace(conn accountdb.Conn, list *erased.Writer, workspace string) (accounts []string, err error) {
+	for _, right := range list.Latest(erased.Right) {
+		if right.IDs[1] == workspace {
+			accounts = append(accounts, right.IDs[0])
+		}
+	}
+
+	withWorkspace, err := tablesWithColumn(conn, "workspace")
+	if err != nil {
+		return nil, err
+	}
+	withAccount, err := tablesWithColumn(conn, "account")
+	if err != nil {
+		return nil, err
+	}
+
+	for _, table := range withWorkspace {
+		if !slices.Contains(withAccount, table) {
+			continue
+		}
+		found, err := conn.Query(`SELECT DISTINCT account FROM `+table+` WHERE workspace = ? AND account <> ''`, workspace).
+			Strings()
+		if err != nil {
+			return nil, err
+		}
+		accounts = append(accounts, found...)
+	}
+
+	slices.Sort(accounts)
+	return slices.Compact(accounts), nil
+}
+
+func deleteWorkspaceRows(conn accountdb.Conn, workspace string) error {
+	tables, err := tablesWithColumn(conn, "workspace")
+	if err != nil {
+		return err
+	}
+	for _, table := range tables {
+		if err := conn.Exec(`DELETE FROM `+table+` WHERE workspace = ?`, workspace); err != nil {
+			return err
+		}
+	}
+
+	// The subject of a notice begins with its workspace.
+	return conn.Exec(`DELETE FROM last_told WHERE instr(subject, ? || ' ') = 1`, workspace)
+}
+
+// removeAccounts lists the accounts that it deletes, or a restore would take them for lost and fill them in.
+func removeAccounts(tx *accountdb.Tx, list *erased.Writer, accounts []string, workspace string) error {
+	var entries []erased.Entry
+	for _, account := range accounts {
+		if err := removeFromWorkspace(tx, account, workspace); err != nil {
+			return err
+		}
+
+		remains, err := tx.Query(`SELECT 1 FROM account WHERE id = ?`, account).Exists()
+		if err != nil {
+			return err
+		}
+		if remains {
+			continue
+		}
+
+		if err := tx.Exec(`DELETE FROM leaving WHERE account = ?`, account); err != nil {
+			return err
+		}
+		entries = append(entries, erased.Entry{Account: account, Workspace: workspace})
+	}
+
+	return list.Add(entries...)
+}
