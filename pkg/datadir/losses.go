@@ -23,9 +23,9 @@ type AcceptedLosses struct {
 	OtherOwner   bool // start even as root in a data folder that has another owner
 }
 
-// lostFolder is the subfolder to which damaged parts of the event log are moved, so that an expert can still try to
+// LostFolder is the subfolder to which damaged parts of the event log are moved, so that an expert can still try to
 // recover them.
-const lostFolder = "lost"
+const LostFolder = "lost"
 
 // ResetBaseline makes the data that remains after an accepted loss the new reference for startup checks. It moves the
 // damaged parts of the event logs aside, and deletes the derived files that must be rebuilt. The returned manifest is
@@ -58,7 +58,7 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 		}
 	}
 
-	lostDir := filepath.Join(dir, lostFolder, time.Now().UTC().Format("20060102T150405"))
+	lostDir := filepath.Join(dir, LostFolder, time.Now().UTC().Format("20060102T150405"))
 	for _, stream := range c.scannedStreams {
 		wasTruncated, err := stream.CutOff(lostDir)
 		if err != nil {

@@ -50,7 +50,7 @@ type encodedCommit struct {
 // prepareCommit validates and encodes a commit for publishing. expectedLastSeq is the sequence that the aggregate's
 // last commit must have.
 func (l *Log) prepareCommit(workspace string, commit *eventv1.Commit, expectedLastSeq uint64) (*encodedCommit, error) {
-	if !isValidWorkspace(workspace) {
+	if !IsValidWorkspace(workspace) {
 		return nil, malformedFieldError("workspace")
 	}
 

@@ -103,7 +103,9 @@ func eventTypes(commit *eventv1.Commit) string {
 	return strings.Join(names, ",")
 }
 
-func isValidWorkspace(name string) bool { return isValidName(name, maxWorkspaceLength, "-_") }
+// IsValidWorkspace reports whether name can be the id of a workspace, and so part of a subject or a file name.
+func IsValidWorkspace(name string) bool { return isValidName(name, maxWorkspaceLength, "-_") }
+
 func isValidID(id string) bool          { return isValidName(id, maxIDLength, "-_") }
 func isValidAggregateID(id string) bool { return isValidName(id, maxIDLength, "-_:") }
 

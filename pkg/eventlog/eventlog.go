@@ -192,7 +192,7 @@ func (l *Log) streamConfig(workspace string) jetstream.StreamConfig {
 // If its settings differ, Create fails with CodeDrift and leaves them unchanged, because only the operator may change
 // them. The ledger calls Create for every workspace at startup to verify the settings.
 func (l *Log) Create(ctx context.Context, workspace string) error {
-	if !isValidWorkspace(workspace) {
+	if !IsValidWorkspace(workspace) {
 		return malformedFieldError("workspace")
 	}
 
@@ -364,7 +364,7 @@ func (l *Log) Recorded(ctx context.Context, workspace string) (recordedAt time.T
 // Last returns the sequence of the last commit of a workspace, or 0 if the log is empty. It fails with CodeHole if the
 // stream's message count shows that commits are missing. Only Read detects every gap.
 func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
-	if !isValidWorkspace(workspace) {
+	if !IsValidWorkspace(workspace) {
 		return 0, malformedFieldError("workspace")
 	}
 

@@ -46,7 +46,7 @@ const (
 // Append.
 func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, afterSeq uint64) ([]Recorded, error) {
 	switch {
-	case !isValidWorkspace(workspace):
+	case !IsValidWorkspace(workspace):
 		return nil, malformedFieldError("workspace")
 	case !isValidID(aggregate):
 		return nil, malformedFieldError("aggregate")
@@ -200,7 +200,7 @@ func (l *Log) read(
 // any replica can answer, so the latest commits may be missing. It fails with CodeHole at a gap, and with
 // CodeUnknownEvent at a commit that it cannot decode.
 func (l *Log) After(ctx context.Context, workspace string, afterSeq uint64, limit int) ([]Recorded, error) {
-	if !isValidWorkspace(workspace) {
+	if !IsValidWorkspace(workspace) {
 		return nil, malformedFieldError("workspace")
 	}
 

@@ -50,6 +50,8 @@ type commands struct {
 	Retention retentionCmd `cmd:"" group:"help/group/personal-data"`
 	IDs       idsCmd       `cmd:"" name:"ids" group:"help/group/personal-data"`
 
+	EraseDepartment eraseDepartmentCmd `cmd:"" name:"erase-department" group:"help/group/personal-data"`
+
 	Log     logCmd     `cmd:"" group:"help/group/evidence"`
 	Verify  verifyCmd  `cmd:"" group:"help/group/evidence"`
 	Witness witnessCmd `cmd:"" group:"help/group/evidence"`

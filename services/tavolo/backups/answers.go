@@ -48,6 +48,10 @@ func (a *archive) omitAnswers() {
 
 // extractAnswers skips the files that are damaged in the backup, and the questionnaires that may have closed.
 func (f *filler) extractAnswers(lists answerLists) error {
+	if f.erased.List != nil { // a backup without keys has no list
+		lists.omitErased(f.erased.List)
+	}
+
 	f.answers = lists
 	intact := backup.List{Name: f.data.info.Name}
 	for folder, files := range lists {

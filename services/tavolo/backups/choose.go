@@ -35,8 +35,7 @@ func (r Restore) selectArchives() (dataArchive, keyArchive *archive, err error) 
 	dataArchive.info, dataArchive.isNewest = dataBackups[chosenIndex], chosenIndex == 0
 
 	// Earlier versions also backed up a folder whose log was lost.
-	hasRecord := func(list backup.List) bool { return list.Commits() > 0 }
-	lostRecord := !hasRecord(dataArchive.info) && !dataArchive.info.NewLine && slices.ContainsFunc(dataBackups, hasRecord)
+	lostRecord := dataArchive.info.Commits() == 0 && !dataArchive.info.NewLine && r.hasUnerasedRecord(dataBackups)
 	if lostRecord && r.Name == "" {
 		return nil, nil, decider.Refuse("backup/without-record", "name", dataArchive.info.Name)
 	}

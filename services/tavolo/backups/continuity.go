@@ -165,11 +165,12 @@ func newContinuity(layout Layout, earlier map[string][]backup.List) (c *continui
 		}
 	}
 
-	expected := []checkpoints{c.own}
+	expected, erasures := []checkpoints{c.own}, layout.erasureList()
 	for _, dir := range slices.Sorted(maps.Keys(earlier)) {
 		if lists := earlier[dir]; len(lists) > 0 {
 			previous := predecessor{dir: dir, list: lists[0], checkpoints: c.checkpointsOf(dir, lists[0])}
 			previous.omitRestored(departments)
+			previous.checkpoints.omitErased(erasures)
 			c.predecessors, expected = append(c.predecessors, previous), append(expected, previous.checkpoints)
 		}
 	}

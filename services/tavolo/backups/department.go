@@ -35,6 +35,9 @@ func (r Restore) Department(ctx context.Context, t *terminal.Terminal, workspace
 	if !r.holdsLog() || len(r.Dirs()) > 1 {
 		return decider.Refuse("backup/department-needs-one-machine", "folder", r.DataDir)
 	}
+	if err := r.erasureList().CheckWorkspace(workspace); err != nil {
+		return err
+	}
 
 	if t.CanAsk() {
 		if err := askForFolder(ctx, t, &r.DataBackupDir, "cli/restore-ask-record-folder"); err != nil {

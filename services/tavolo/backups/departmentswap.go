@@ -33,6 +33,9 @@ const timersStream = "TIMERS"
 func (r Restore) installDepartment(
 	ctx context.Context, t *terminal.Terminal, staged *filler, version string,
 ) (aside string, err error) {
+	if err := staged.erased.CheckWorkspace(r.workspace); err != nil { // only the backup's copy of the list may say so
+		return "", err
+	}
 	if err := r.checkDepartmentFits(staged, version); err != nil {
 		return "", err
 	}

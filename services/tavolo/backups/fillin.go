@@ -59,6 +59,9 @@ func (r Restore) extractAndFillIn(ctx context.Context, s *sources, dir string) (
 	if err := f.fillInAccounts(ctx); err != nil {
 		return nil, err
 	}
+	if err := f.eraseDepartments(ctx); err != nil {
+		return nil, err
+	}
 	if err := checkExtracted(s.data, f.base, dir); err != nil {
 		return nil, err
 	}

@@ -59,10 +59,10 @@ type Gap struct {
 	DestroyedAt time.Time
 }
 
-// IsErased reports whether the list of everything erased has the gap's key, its file or one of its owners.
+// IsErased reports whether the list of everything erased has the gap's workspace, key or file, or one of its owners.
 func (g Gap) IsErased(list *erased.List) bool {
 	isErasedPerson := func(owner string) bool { return list.HasParticipant(g.Workspace, owner) }
-	return list.HasKey(g.KeyID) || slices.ContainsFunc(g.Owners, isErasedPerson) ||
+	return list.HasWorkspace(g.Workspace) || list.HasKey(g.KeyID) || slices.ContainsFunc(g.Owners, isErasedPerson) ||
 		g.File != "" && list.HasFile(g.Workspace, path.Base(g.File))
 }
 

@@ -64,3 +64,20 @@ func NoteDepartmentsRecorded(dataDir string) error {
 	}
 	return nil
 }
+
+// ForgetRestores removes an erased department from the notes of restores, which would make a start miss its log.
+func ForgetRestores(dataDir, workspace string) error {
+	if restored := ReadRestored(dataDir); restored.Logs[workspace] > 0 {
+		delete(restored.Logs, workspace)
+		if err := restored.Write(dataDir); err != nil {
+			return err
+		}
+	}
+
+	departments := ReadRestoredDepartments(dataDir)
+	if _, wasRestored := departments[workspace]; !wasRestored {
+		return nil
+	}
+	delete(departments, workspace)
+	return departmentsFile.writeJSON(dataDir, departments)
+}

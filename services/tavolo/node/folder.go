@@ -17,7 +17,7 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-func (n *Node) openFolder() (err error) {
+func (n *Node) openFolder(ctx context.Context) (err error) {
 	o := n.options
 	if o.Dir != "" {
 		if n.lock, err = lockFolder(o); err != nil {
@@ -25,6 +25,9 @@ func (n *Node) openFolder() (err error) {
 		}
 	}
 
+	if err := o.finishErasedDepartments(ctx); err != nil {
+		return err
+	}
 	if o.embedsNATS() && !o.Temporary {
 		if err := n.checkFolder(); err != nil {
 			return err

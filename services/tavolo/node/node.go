@@ -54,7 +54,7 @@ func Start(ctx context.Context, options Options) (*Node, error) {
 	options.CheckpointInterval = cmp.Or(options.CheckpointInterval, datadir.CheckpointInterval)
 	n := &Node{options: options}
 
-	err := n.openFolder()
+	err := n.openFolder(ctx)
 	if err == nil {
 		err = n.openBus()
 	}
@@ -64,6 +64,9 @@ func Start(ctx context.Context, options Options) (*Node, error) {
 	if err != nil {
 		err = errors.Join(err, n.Close())
 		n.closeConnections()
+		if _, isUnfinished := errors.AsType[unfinishedErasureError](err); isUnfinished {
+			return Start(ctx, options)
+		}
 		return nil, err
 	}
 

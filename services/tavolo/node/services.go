@@ -134,7 +134,7 @@ func (n *Node) startPeople(nc *nats.Conn) error {
 	}
 
 	n.onClose(n.people.Stop)
-	return nil
+	return n.checkErasedDepartments()
 }
 
 // The ledger rejects writes while the disk is nearly full or a clock jump is unconfirmed.
@@ -153,7 +153,7 @@ func (n *Node) startLedger(nc *nats.Conn) error {
 
 	service, err := ledger.Start(ledger.Options{
 		Conn: nc, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Replicas: o.replicas(),
-		CheckDiskSpace: checkWritable,
+		CheckDiskSpace: checkWritable, CheckNewWorkspace: n.checkNewWorkspace,
 	})
 	if err != nil {
 		return err
