@@ -71,7 +71,8 @@ func (c *combinedEntry) isOutdatedBy(e *feedv1.Entry) bool {
 
 // canMerge returns false if c's decision was struck from the record.
 func (c *combinedEntry) canMerge(e *feedv1.Entry) bool {
-	isFollowUp := e.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || e.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED
+	isFollowUp := e.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || e.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED ||
+		IsOnlyAboutSending(e)
 	isImmediate := e.RecordedAt.AsTime().Sub(c.firstRecorded) <= combineWithin
 	return isFollowUp && isImmediate && c.Entry.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK
 }

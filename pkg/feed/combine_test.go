@@ -3,6 +3,8 @@ package feed_test
 import (
 	"encoding/json"
 	"encoding/xml"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -147,5 +149,40 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 
 	if atom.Entry[2].ID != "d:2" || atom.Entry[2].Updated != atom.Entry[0].Updated {
 		t.Errorf("struck entry = %+v, want d:2, updated when it was struck", atom.Entry[2])
+	}
+}
+
+func TestJSONFeed_TellsOnlyALaterSendingApart(t *testing.T) {
+	t.Parallel()
+
+	start := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
+	entry := func(n uint64, kind feedv1.EntryKind, label string, after time.Duration) *feedv1.NumberedEntry {
+		return &feedv1.NumberedEntry{N: n, Entry: &feedv1.Entry{
+			Id: fmt.Sprint("d:", n), About: "d:1", Kind: kind, RecordedAt: timestamppb.New(start.Add(after)),
+			Question: "A bus", Summary: &feedv1.Summary{Kind: "request", Label: label, Request: &feedv1.RequestSummary{}},
+		}}
+	}
+	page := &feedv1.PullResponse{Entries: []*feedv1.NumberedEntry{
+		entry(4, feedv1.EntryKind_ENTRY_KIND_SENT, "waiting", 48*time.Hour),
+		entry(3, feedv1.EntryKind_ENTRY_KIND_SENDING_TAKEN_BACK, "unsent", time.Hour),
+		entry(2, feedv1.EntryKind_ENTRY_KIND_SENT, "waiting", time.Second),
+		entry(1, feedv1.EntryKind_ENTRY_KIND_RECORDED, "unsent", 0),
+	}}
+
+	data, err := feed.JSONFeed(feed.Site{}, "en", page, 0, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var list struct{ Items []struct{ Title string } }
+	if err := json.Unmarshal(data, &list); err != nil {
+		t.Fatal(err)
+	}
+
+	var got []string
+	for _, item := range list.Items {
+		got = append(got, item.Title)
+	}
+	if want := []string{"Request sent: A bus", "Sending taken back: A bus", "Request: A bus"}; !slices.Equal(got, want) {
+		t.Errorf("titles = %q, want %q", got, want)
 	}
 }

@@ -62,7 +62,7 @@ var optionMethods = []eventv1.Method{
 	eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS, eventv1.Method_METHOD_RANKED,
 }
 
-// awaitsAnswer covers the two labels that change into each other without an entry.
+// awaitsAnswer covers the two labels that change into each other without an entry in older records and in e-mail.
 func awaitsAnswer(summary *feedv1.Summary) bool {
 	label := decision.Label(summary.Label)
 	return label == decision.LabelUnsent || label == decision.LabelWaiting

@@ -423,15 +423,13 @@ func (r *yearReading) calendar() {
 	})
 }
 
-// isToldAs reports whether an outcome's latest entry may have a label. An entry never changes, and neither handing
-// over nor a missed day of a request need cause one.
+// isToldAs reports whether an outcome's latest entry may have a label. An entry never changes, and a missed day
+// of a request need not cause one.
 func (r *yearReading) isToldAs(o *modelOutcome, label string) bool {
 	released := o.asReleased()
 	switch label {
 	case released.progress(), r.label(released):
 		return true
-	case "unsent":
-		return released.progress() == "waiting"
 	case "done": // an answer between meetings is news at once, and its entry has an open meeting's earlier step
 		done, answer := o.step(stepDone), o.answer()
 		return done != nil && answer != nil && answer.in == nil && answer.at.After(done.at)

@@ -69,10 +69,10 @@ func writesDown(steps ...followup.Step) func(*stage) {
 	}
 }
 
-const minorSteps = `"sent", "begun" and "not yet"`
+const minorSteps = `"begun" and "not yet"`
 
 var stepSequels = []Sequel{
-	{Name: "sent", On: ByOneMember, Exception: minorSteps, play: writesDown(followup.StepSent)},
+	{Name: "sent", On: ByOneMember, play: writesDown(followup.StepSent)},
 	{Name: "begun", On: ByVote, Exception: minorSteps, play: writesDown(followup.StepBegun)},
 	{Name: "not yet", On: VotedRequest, Exception: minorSteps, play: writesDown(followup.StepNotYet)},
 	{Name: "yes, and done", On: VotedRequest, play: writesDown(followup.StepYes, followup.StepDone)},
@@ -113,7 +113,7 @@ var requestSequels = []Sequel{
 			&commandv1.RequestConfirmation{Workspace: s.Workspace, Decision: s.ID, Confirmer: s.Absent})
 		s.send(member(s.Absent), &commandv1.AnswerConfirmation{Workspace: s.Workspace, Decision: s.ID, Reason: ClearText("Costa.")})
 	}},
-	{Name: "a letter", On: ByOneMember, Exception: minorSteps, play: func(s *stage) {
+	{Name: "a letter", On: ByOneMember, play: func(s *stage) {
 		letter := strings.TrimPrefix(s.Session, "casa:")
 		s.lead(&commandv1.SendLetter{Workspace: s.Workspace, Initiative: s.Group, Letter: letter, Requests: []string{s.ID}})
 	}},

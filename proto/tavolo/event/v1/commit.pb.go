@@ -123,7 +123,7 @@ type Commit struct {
 	// Version of the rules by which this commit gives or releases feed entries, so that a rebuild repeats what subscribers
 	// got. 0: version 1.6.0 or an earlier one wrote the commit. 1: a counted denial and a corrected absence give an
 	// entry, and no entry is released while its meeting is reopened. 2: sides that are stated afterwards give none.
-	// 3: a correction gives none unless it changes what the public reads.
+	// 3: a correction gives none unless it changes what the public reads. 4: the sending of a request gives one.
 	FeedRules     uint32 `protobuf:"varint,12,opt,name=feed_rules,json=feedRules,proto3" json:"feed_rules,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -103,7 +103,7 @@ func (t CorrectedTotals) StayPublic(corrections int) bool {
 func (e *PublicationSet) PublishesPast() bool { return e.GetPublic() && !e.GetWithoutPast() }
 
 // LatestFeedRules is the value of Commit.FeedRules in a new commit.
-const LatestFeedRules = 3
+const LatestFeedRules = 4
 
 // CopiesSides reports whether the event only gives a meeting or a decision the sides that people have stated in their
 // group. Whether it exists depends on hidden sides, so nothing that members or the public read may follow from it.

@@ -52,33 +52,41 @@ const (
 	EntryKind_ENTRY_KIND_RECORD_RESTORED EntryKind = 8
 	// A request has waited 90 days for its answer.
 	EntryKind_ENTRY_KIND_WAITED_LONG EntryKind = 800
+	// A request was sent, and nothing else has happened to it.
+	EntryKind_ENTRY_KIND_SENT EntryKind = 2100
+	// The sending of a request was taken back, and nothing else has happened to it.
+	EntryKind_ENTRY_KIND_SENDING_TAKEN_BACK EntryKind = 2101
 )
 
 // Enum value maps for EntryKind.
 var (
 	EntryKind_name = map[int32]string{
-		0:   "ENTRY_KIND_UNSPECIFIED",
-		1:   "ENTRY_KIND_RECORDED",
-		2:   "ENTRY_KIND_FOLLOWED_UP",
-		3:   "ENTRY_KIND_REVERSED",
-		4:   "ENTRY_KIND_CORRECTED",
-		5:   "ENTRY_KIND_STRUCK",
-		6:   "ENTRY_KIND_CONTESTED",
-		7:   "ENTRY_KIND_SETTLED",
-		8:   "ENTRY_KIND_RECORD_RESTORED",
-		800: "ENTRY_KIND_WAITED_LONG",
+		0:    "ENTRY_KIND_UNSPECIFIED",
+		1:    "ENTRY_KIND_RECORDED",
+		2:    "ENTRY_KIND_FOLLOWED_UP",
+		3:    "ENTRY_KIND_REVERSED",
+		4:    "ENTRY_KIND_CORRECTED",
+		5:    "ENTRY_KIND_STRUCK",
+		6:    "ENTRY_KIND_CONTESTED",
+		7:    "ENTRY_KIND_SETTLED",
+		8:    "ENTRY_KIND_RECORD_RESTORED",
+		800:  "ENTRY_KIND_WAITED_LONG",
+		2100: "ENTRY_KIND_SENT",
+		2101: "ENTRY_KIND_SENDING_TAKEN_BACK",
 	}
 	EntryKind_value = map[string]int32{
-		"ENTRY_KIND_UNSPECIFIED":     0,
-		"ENTRY_KIND_RECORDED":        1,
-		"ENTRY_KIND_FOLLOWED_UP":     2,
-		"ENTRY_KIND_REVERSED":        3,
-		"ENTRY_KIND_CORRECTED":       4,
-		"ENTRY_KIND_STRUCK":          5,
-		"ENTRY_KIND_CONTESTED":       6,
-		"ENTRY_KIND_SETTLED":         7,
-		"ENTRY_KIND_RECORD_RESTORED": 8,
-		"ENTRY_KIND_WAITED_LONG":     800,
+		"ENTRY_KIND_UNSPECIFIED":        0,
+		"ENTRY_KIND_RECORDED":           1,
+		"ENTRY_KIND_FOLLOWED_UP":        2,
+		"ENTRY_KIND_REVERSED":           3,
+		"ENTRY_KIND_CORRECTED":          4,
+		"ENTRY_KIND_STRUCK":             5,
+		"ENTRY_KIND_CONTESTED":          6,
+		"ENTRY_KIND_SETTLED":            7,
+		"ENTRY_KIND_RECORD_RESTORED":    8,
+		"ENTRY_KIND_WAITED_LONG":        800,
+		"ENTRY_KIND_SENT":               2100,
+		"ENTRY_KIND_SENDING_TAKEN_BACK": 2101,
 	}
 )
 
@@ -969,6 +977,88 @@ func (x *NumberedEntry) GetEntry() *Entry {
 	return nil
 }
 
+// EntryPage is the response of /public/entries.json and /v1/feeds/entries.
+type EntryPage struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the subscription, which a reader needs for its NATS subjects. For public entries, the path of their page.
+	Subscription string `protobuf:"bytes,1,opt,name=subscription,proto3" json:"subscription,omitempty"`
+	// The entries, oldest first. There can be none even if `more` is true.
+	Entries []*NumberedEntry `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
+	// The last number that this page covers, whether or not its entry is included.
+	CompleteTo uint64 `protobuf:"varint,3,opt,name=complete_to,json=completeTo,proto3" json:"complete_to,omitempty"`
+	// The next page is available now. Otherwise wait before you ask for it.
+	More bool `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	// URL of the next page. It is always present, so that a reader can store it and poll it.
+	Next          string `protobuf:"bytes,5,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EntryPage) Reset() {
+	*x = EntryPage{}
+	mi := &file_tavolo_feed_v1_feed_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EntryPage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EntryPage) ProtoMessage() {}
+
+func (x *EntryPage) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_feed_v1_feed_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EntryPage.ProtoReflect.Descriptor instead.
+func (*EntryPage) Descriptor() ([]byte, []int) {
+	return file_tavolo_feed_v1_feed_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *EntryPage) GetSubscription() string {
+	if x != nil {
+		return x.Subscription
+	}
+	return ""
+}
+
+func (x *EntryPage) GetEntries() []*NumberedEntry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+func (x *EntryPage) GetCompleteTo() uint64 {
+	if x != nil {
+		return x.CompleteTo
+	}
+	return 0
+}
+
+func (x *EntryPage) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+func (x *EntryPage) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
 var File_tavolo_feed_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
@@ -1071,7 +1161,14 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\ain_part\x18\xa0\x06 \x01(\bR\x06inPart\"J\n" +
 	"\rNumberedEntry\x12\f\n" +
 	"\x01n\x18\x01 \x01(\x04R\x01n\x12+\n" +
-	"\x05entry\x18\x02 \x01(\v2\x15.tavolo.feed.v1.EntryR\x05entry*\x95\x02\n" +
+	"\x05entry\x18\x02 \x01(\v2\x15.tavolo.feed.v1.EntryR\x05entry\"\xb1\x01\n" +
+	"\tEntryPage\x12\"\n" +
+	"\fsubscription\x18\x01 \x01(\tR\fsubscription\x127\n" +
+	"\aentries\x18\x02 \x03(\v2\x1d.tavolo.feed.v1.NumberedEntryR\aentries\x12\x1f\n" +
+	"\vcomplete_to\x18\x03 \x01(\x04R\n" +
+	"completeTo\x12\x12\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\x12\x12\n" +
+	"\x04next\x18\x05 \x01(\tR\x04next*\xcf\x02\n" +
 	"\tEntryKind\x12\x1a\n" +
 	"\x16ENTRY_KIND_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13ENTRY_KIND_RECORDED\x10\x01\x12\x1a\n" +
@@ -1082,7 +1179,9 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\x14ENTRY_KIND_CONTESTED\x10\x06\x12\x16\n" +
 	"\x12ENTRY_KIND_SETTLED\x10\a\x12\x1e\n" +
 	"\x1aENTRY_KIND_RECORD_RESTORED\x10\b\x12\x1b\n" +
-	"\x16ENTRY_KIND_WAITED_LONG\x10\xa0\x06B$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
+	"\x16ENTRY_KIND_WAITED_LONG\x10\xa0\x06\x12\x14\n" +
+	"\x0fENTRY_KIND_SENT\x10\xb4\x10\x12\"\n" +
+	"\x1dENTRY_KIND_SENDING_TAKEN_BACK\x10\xb5\x10B$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
 
 var (
 	file_tavolo_feed_v1_feed_proto_rawDescOnce sync.Once
@@ -1097,7 +1196,7 @@ func file_tavolo_feed_v1_feed_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_feed_v1_feed_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_feed_v1_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
+var file_tavolo_feed_v1_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_tavolo_feed_v1_feed_proto_goTypes = []any{
 	(EntryKind)(0),                // 0: tavolo.feed.v1.EntryKind
 	(*Entry)(nil),                 // 1: tavolo.feed.v1.Entry
@@ -1106,64 +1205,66 @@ var file_tavolo_feed_v1_feed_proto_goTypes = []any{
 	(*Figures)(nil),               // 4: tavolo.feed.v1.Figures
 	(*Became)(nil),                // 5: tavolo.feed.v1.Became
 	(*NumberedEntry)(nil),         // 6: tavolo.feed.v1.NumberedEntry
-	nil,                           // 7: tavolo.feed.v1.Entry.RuleInWordsEntry
-	nil,                           // 8: tavolo.feed.v1.Figures.VotersByConstituencyEntry
-	nil,                           // 9: tavolo.feed.v1.Figures.TallyByConstituencyEntry
-	(v1.Scope)(0),                 // 10: tavolo.event.v1.Scope
-	(v1.Area)(0),                  // 11: tavolo.event.v1.Area
-	(v1.Stage)(0),                 // 12: tavolo.event.v1.Stage
-	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
-	(v1.OutcomeReason)(0),         // 14: tavolo.event.v1.OutcomeReason
-	(*Summary)(nil),               // 15: tavolo.feed.v1.Summary
-	(v1.Method)(0),                // 16: tavolo.event.v1.Method
-	(*v1.Threshold)(nil),          // 17: tavolo.event.v1.Threshold
-	(v1.Base)(0),                  // 18: tavolo.event.v1.Base
-	(v1.Tie)(0),                   // 19: tavolo.event.v1.Tie
-	(*v1.Quorum)(nil),             // 20: tavolo.event.v1.Quorum
-	(*v1.ConstituencyRule)(nil),   // 21: tavolo.event.v1.ConstituencyRule
-	(v1.Ratification)(0),          // 22: tavolo.event.v1.Ratification
-	(v1.Role)(0),                  // 23: tavolo.event.v1.Role
-	(RuleNote)(0),                 // 24: tavolo.feed.v1.RuleNote
-	(*v1.Tally)(nil),              // 25: tavolo.event.v1.Tally
-	(v1.ActKind)(0),               // 26: tavolo.event.v1.ActKind
+	(*EntryPage)(nil),             // 7: tavolo.feed.v1.EntryPage
+	nil,                           // 8: tavolo.feed.v1.Entry.RuleInWordsEntry
+	nil,                           // 9: tavolo.feed.v1.Figures.VotersByConstituencyEntry
+	nil,                           // 10: tavolo.feed.v1.Figures.TallyByConstituencyEntry
+	(v1.Scope)(0),                 // 11: tavolo.event.v1.Scope
+	(v1.Area)(0),                  // 12: tavolo.event.v1.Area
+	(v1.Stage)(0),                 // 13: tavolo.event.v1.Stage
+	(*timestamppb.Timestamp)(nil), // 14: google.protobuf.Timestamp
+	(v1.OutcomeReason)(0),         // 15: tavolo.event.v1.OutcomeReason
+	(*Summary)(nil),               // 16: tavolo.feed.v1.Summary
+	(v1.Method)(0),                // 17: tavolo.event.v1.Method
+	(*v1.Threshold)(nil),          // 18: tavolo.event.v1.Threshold
+	(v1.Base)(0),                  // 19: tavolo.event.v1.Base
+	(v1.Tie)(0),                   // 20: tavolo.event.v1.Tie
+	(*v1.Quorum)(nil),             // 21: tavolo.event.v1.Quorum
+	(*v1.ConstituencyRule)(nil),   // 22: tavolo.event.v1.ConstituencyRule
+	(v1.Ratification)(0),          // 23: tavolo.event.v1.Ratification
+	(v1.Role)(0),                  // 24: tavolo.event.v1.Role
+	(RuleNote)(0),                 // 25: tavolo.feed.v1.RuleNote
+	(*v1.Tally)(nil),              // 26: tavolo.event.v1.Tally
+	(v1.ActKind)(0),               // 27: tavolo.event.v1.ActKind
 }
 var file_tavolo_feed_v1_feed_proto_depIdxs = []int32{
 	0,  // 0: tavolo.feed.v1.Entry.kind:type_name -> tavolo.feed.v1.EntryKind
-	10, // 1: tavolo.feed.v1.Entry.scope:type_name -> tavolo.event.v1.Scope
-	11, // 2: tavolo.feed.v1.Entry.area:type_name -> tavolo.event.v1.Area
-	12, // 3: tavolo.feed.v1.Entry.stage:type_name -> tavolo.event.v1.Stage
-	13, // 4: tavolo.feed.v1.Entry.occurred_at:type_name -> google.protobuf.Timestamp
-	13, // 5: tavolo.feed.v1.Entry.recorded_at:type_name -> google.protobuf.Timestamp
+	11, // 1: tavolo.feed.v1.Entry.scope:type_name -> tavolo.event.v1.Scope
+	12, // 2: tavolo.feed.v1.Entry.area:type_name -> tavolo.event.v1.Area
+	13, // 3: tavolo.feed.v1.Entry.stage:type_name -> tavolo.event.v1.Stage
+	14, // 4: tavolo.feed.v1.Entry.occurred_at:type_name -> google.protobuf.Timestamp
+	14, // 5: tavolo.feed.v1.Entry.recorded_at:type_name -> google.protobuf.Timestamp
 	2,  // 6: tavolo.feed.v1.Entry.rule:type_name -> tavolo.feed.v1.DecisionRule
-	7,  // 7: tavolo.feed.v1.Entry.rule_in_words:type_name -> tavolo.feed.v1.Entry.RuleInWordsEntry
-	14, // 8: tavolo.feed.v1.Entry.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	13, // 9: tavolo.feed.v1.Entry.closed_at:type_name -> google.protobuf.Timestamp
+	8,  // 7: tavolo.feed.v1.Entry.rule_in_words:type_name -> tavolo.feed.v1.Entry.RuleInWordsEntry
+	15, // 8: tavolo.feed.v1.Entry.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	14, // 9: tavolo.feed.v1.Entry.closed_at:type_name -> google.protobuf.Timestamp
 	3,  // 10: tavolo.feed.v1.Entry.roles:type_name -> tavolo.feed.v1.GroupRole
 	4,  // 11: tavolo.feed.v1.Entry.figures:type_name -> tavolo.feed.v1.Figures
 	5,  // 12: tavolo.feed.v1.Entry.became:type_name -> tavolo.feed.v1.Became
-	15, // 13: tavolo.feed.v1.Entry.summary:type_name -> tavolo.feed.v1.Summary
-	16, // 14: tavolo.feed.v1.DecisionRule.method:type_name -> tavolo.event.v1.Method
-	17, // 15: tavolo.feed.v1.DecisionRule.threshold:type_name -> tavolo.event.v1.Threshold
-	18, // 16: tavolo.feed.v1.DecisionRule.base:type_name -> tavolo.event.v1.Base
-	19, // 17: tavolo.feed.v1.DecisionRule.tie:type_name -> tavolo.event.v1.Tie
-	20, // 18: tavolo.feed.v1.DecisionRule.quorum:type_name -> tavolo.event.v1.Quorum
-	21, // 19: tavolo.feed.v1.DecisionRule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	22, // 20: tavolo.feed.v1.DecisionRule.ratification:type_name -> tavolo.event.v1.Ratification
-	23, // 21: tavolo.feed.v1.DecisionRule.role_promised:type_name -> tavolo.event.v1.Role
-	23, // 22: tavolo.feed.v1.DecisionRule.role_asked:type_name -> tavolo.event.v1.Role
-	24, // 23: tavolo.feed.v1.DecisionRule.notes:type_name -> tavolo.feed.v1.RuleNote
-	8,  // 24: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
-	25, // 25: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
-	9,  // 26: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
-	26, // 27: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
-	13, // 28: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
+	16, // 13: tavolo.feed.v1.Entry.summary:type_name -> tavolo.feed.v1.Summary
+	17, // 14: tavolo.feed.v1.DecisionRule.method:type_name -> tavolo.event.v1.Method
+	18, // 15: tavolo.feed.v1.DecisionRule.threshold:type_name -> tavolo.event.v1.Threshold
+	19, // 16: tavolo.feed.v1.DecisionRule.base:type_name -> tavolo.event.v1.Base
+	20, // 17: tavolo.feed.v1.DecisionRule.tie:type_name -> tavolo.event.v1.Tie
+	21, // 18: tavolo.feed.v1.DecisionRule.quorum:type_name -> tavolo.event.v1.Quorum
+	22, // 19: tavolo.feed.v1.DecisionRule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	23, // 20: tavolo.feed.v1.DecisionRule.ratification:type_name -> tavolo.event.v1.Ratification
+	24, // 21: tavolo.feed.v1.DecisionRule.role_promised:type_name -> tavolo.event.v1.Role
+	24, // 22: tavolo.feed.v1.DecisionRule.role_asked:type_name -> tavolo.event.v1.Role
+	25, // 23: tavolo.feed.v1.DecisionRule.notes:type_name -> tavolo.feed.v1.RuleNote
+	9,  // 24: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
+	26, // 25: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
+	10, // 26: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
+	27, // 27: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
+	14, // 28: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
 	1,  // 29: tavolo.feed.v1.NumberedEntry.entry:type_name -> tavolo.feed.v1.Entry
-	25, // 30: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	31, // [31:31] is the sub-list for method output_type
-	31, // [31:31] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	6,  // 30: tavolo.feed.v1.EntryPage.entries:type_name -> tavolo.feed.v1.NumberedEntry
+	26, // 31: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	32, // [32:32] is the sub-list for method output_type
+	32, // [32:32] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_feed_proto_init() }
@@ -1180,7 +1281,7 @@ func file_tavolo_feed_v1_feed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_feed_v1_feed_proto_rawDesc), len(file_tavolo_feed_v1_feed_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   9,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

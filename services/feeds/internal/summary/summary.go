@@ -68,6 +68,9 @@ var newsSections = []string{answered, waitedLong, asked, decided, byOthers, refu
 func (n News) Write(lang, pageLink string) (Message, error) {
 	say := func(key string, pairs ...string) string { return catalogue.Feeds.Say(lang, key, pairs...) }
 
+	// A sending is worth no e-mail. The list of waiting requests shows it in the next summary.
+	n.Entries = slices.DeleteFunc(slices.Clone(n.Entries), feed.IsOnlyAboutSending)
+
 	summary := content{
 		Lang: lang, Title: say("feed/title"), Intro: say("feed/summary-intro", "day", locale.Day(lang, n.Since)),
 		Links: []link{
@@ -149,7 +152,7 @@ func (n News) hasEntry(page string) bool {
 	return slices.ContainsFunc(n.Entries, func(entry *feedv1.Entry) bool { return entry.Page == page })
 }
 
-// withCurrentWait brings the entry of a waiting request up to date, because handing it over causes no entry.
+// withCurrentWait brings the entry of a waiting request up to date, because summaries omit the entry of its sending.
 func (n News) withCurrentWait(entry *feedv1.Entry) *feedv1.Entry {
 	for _, row := range n.Waiting {
 		if feed.Page(row.Workspace, row.Decision.GetId()) == entry.Page && feed.Summary(entry).Request.GetAnswer() == "" {

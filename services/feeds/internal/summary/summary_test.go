@@ -56,6 +56,18 @@ func TestWrite_IsEmptyWhenNothingHappened(t *testing.T) {
 	}
 }
 
+func TestWrite_IsEmptyAfterOnlyASending(t *testing.T) {
+	for _, kind := range []feedv1.EntryKind{feedv1.EntryKind_ENTRY_KIND_SENT, feedv1.EntryKind_ENTRY_KIND_SENDING_TAKEN_BACK} {
+		news := quietWeek()
+		news.Entries = []*feedv1.Entry{entry("g:s:waits", "waiting")}
+		news.Entries[0].Kind = kind
+
+		if message := write(t, news); message != (Message{}) {
+			t.Errorf("Write after %v = %q, want nothing", kind, message)
+		}
+	}
+}
+
 func TestWrite_DatesOnlyEarlierDecisions(t *testing.T) {
 	news := quietWeek()
 	news.Entries = []*feedv1.Entry{entry("g:s:a", "decided"), entry("g:s:b", "decided")}

@@ -133,7 +133,7 @@ func TestFeedEntries_TellOfALongWaitOnce(t *testing.T) {
 	server.Do(&commandv1.NoteMissedDeadline{Workspace: "dsm", Decision: viewstest.FirstDecisionID, LongWait: true},
 		report("", notYet), viewstest.Publish(false), viewstest.Publish(true))
 
-	viewstest.Equal(t, "entries", kindsAndLabels(server), []string{"recorded unsent", "waited_long waiting"})
+	viewstest.Equal(t, "entries", kindsAndLabels(server), []string{"recorded unsent", "sent waiting", "waited_long waiting"})
 }
 
 func TestFeedEntries_HaveAMembersRequestWithoutRoles(t *testing.T) {

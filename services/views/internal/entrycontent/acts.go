@@ -6,8 +6,8 @@ import (
 )
 
 // ActKind returns the kind of public feed entry for an act that follows a decision, such as its reversal or
-// implementation. It returns no kind for objections, which concern an individual, and for handing over and "not yet",
-// which would flood followers.
+// implementation. It returns no kind for objections, which concern an individual, and for "not yet", which would flood
+// followers. A sending has none either, because the projector announces it by comparing states.
 func ActKind(act *eventv1.ActRecorded) feedv1.EntryKind {
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_REVERSED:

@@ -67,12 +67,18 @@ func (b *batch) writeDecisionEntry(
 	ctx context.Context, decisionRowID int64, agg *aggregate.Aggregate, recorded eventlog.Recorded,
 ) error {
 	seq, commit := int64(recorded.Seq), recorded.Commit
+	changesSending, err := b.changesSending(ctx, decisionRowID, commit, agg.Decision)
+	if err != nil {
+		return err
+	}
+
 	kind, isStep := entryKind(commit), IsStep(commit)
 	switch {
 	case followsFromSides(commit):
 		return nil
-	case isStep:
+	case isStep, kind == noEntry && changesSending:
 		kind = noEntry
+		isStep = true
 	case kind == noEntry && announcesAbsence(commit, agg.Decision):
 		kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
 	case kind == noEntry:
@@ -132,10 +138,11 @@ func (b *batch) writeDecisionEntry(
 
 	// An outcome in place of a private one is its correction, and has its steps.
 	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry
-		(seq, decision, initiative, kind, stands, waits, held, acts, digest, released, about, private)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, EXISTS (SELECT 1 FROM entry WHERE private = 1
+		(seq, decision, initiative, kind, stands, waits, held, acts, sent, changes_sending, digest, released, about, private)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, EXISTS (SELECT 1 FROM entry WHERE private = 1
 			AND decision = (SELECT id FROM aggregate WHERE kind = 'decision' AND key = ?)))`,
-		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(acts), digest, agg.Decision.InPlaceOf)
+		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(acts),
+		isSent(agg.Decision), changesSending, digest, agg.Decision.InPlaceOf)
 	if err != nil {
 		return err
 	}
@@ -324,21 +331,23 @@ func (b *batch) publishOrKeepPrivate(
 type entryRow struct {
 	seq int64
 	// about is the sequence of the decision's first chosen entry, or 0 while this one is not chosen.
-	about           int64
-	kind            feedv1.EntryKind
-	isClosed, waits bool
-	acts            publishedActs
+	about                  int64
+	kind                   feedv1.EntryKind
+	isClosed, waits        bool
+	acts                   publishedActs
+	isSent, changesSending bool
 }
 
 func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by eventlog.Recorded) error {
 	// The rows begin with the last chosen entry, if there is one.
-	query := sqlq.On(ctx, b.tx).Query(`SELECT seq, about, entry.kind, stands, waits, acts, key
+	query := sqlq.On(ctx, b.tx).Query(`SELECT seq, about, entry.kind, stands, waits, acts, sent, changes_sending, key
 		FROM entry JOIN aggregate ON aggregate.id = decision WHERE decision = ?1 AND held = 0
 			AND seq >= (SELECT coalesce(max(seq), 0) FROM entry WHERE decision = ?1 AND about > 0) ORDER BY seq`,
 		decisionRowID)
 	var row entryRow
 	key := aggregate.Key{Kind: aggregate.Decision}
-	rows, err := sqlq.Select(query, &row, &row.seq, &row.about, &row.kind, &row.isClosed, &row.waits, &row.acts, &key.ID)
+	rows, err := sqlq.Select(query, &row, &row.seq, &row.about, &row.kind, &row.isClosed, &row.waits, &row.acts,
+		&row.isSent, &row.changesSending, &key.ID)
 	if err != nil || len(rows) == 0 {
 		return err
 	}
@@ -408,5 +417,5 @@ func kindToChoose(rows []entryRow) feedv1.EntryKind {
 	for _, skipped := range slices.Backward(rows[1:]) {
 		kind = cmp.Or(kind, skipped.kind)
 	}
-	return kind
+	return cmp.Or(kind, sendingNews(first, rows[1:]))
 }

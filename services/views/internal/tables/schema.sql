@@ -112,6 +112,8 @@ CREATE TABLE IF NOT EXISTS entry (
   private  INTEGER NOT NULL DEFAULT 0,  -- 1: it would have been the decision's first release, but the initiative was private
   held     INTEGER NOT NULL,            -- aggregate of the open meeting that can still undo this step, 0: none
   acts     TEXT NOT NULL,               -- the follow-ups that it tells of, to compare with the last entry
+  sent     INTEGER NOT NULL,            -- 1: after it the decision is a request that has left the group in its present words
+  changes_sending INTEGER NOT NULL,     -- 1: it changed that, under feed rules that announce it
   digest   TEXT NOT NULL,               -- of what the public reads after it, to compare with a correction; '' unless it stands
   released INTEGER NOT NULL,            -- sequence of the commit that released it, 0: none
   released_at INTEGER NOT NULL DEFAULT 0, -- unix ns at which that commit was recorded; 0 unless it is a later one

@@ -227,6 +227,8 @@ type recorder struct {
 	workspace  string
 	aggregates map[aggregate.Key]*aggregate.Aggregate
 	feedRules  uint32
+
+	hasSideEffects bool
 }
 
 func newRecorder(t fataler, log *eventlog.Log, workspace string) *recorder {
@@ -239,6 +241,9 @@ func newRecorder(t fataler, log *eventlog.Log, workspace string) *recorder {
 
 // UseFeedRules lets the next commits look like those of the version that had these rules.
 func (s *Server) UseFeedRules(version uint32) { s.recorder.feedRules = version }
+
+// UseSideEffects lets the next commands also change other aggregates, as a letter changes its requests.
+func (s *Server) UseSideEffects() { s.recorder.hasSideEffects = true }
 
 func (r *recorder) load(key aggregate.Key) (*aggregate.Aggregate, error) {
 	if r.aggregates[key] == nil {
@@ -258,7 +263,17 @@ func (r *recorder) execute(command *commandv1.Command, now time.Time) (seq uint6
 		return 0, refusal
 	}
 
-	return r.append(key, command.Actor, events, now), nil
+	var effects []aggregate.SideEffect
+	if r.hasSideEffects {
+		effects, err = aggregate.SideEffects(agg, command, events, r.load, now)
+		must(r.t, err)
+	}
+
+	seq = r.append(key, command.Actor, events, now)
+	for _, effect := range effects {
+		seq = r.append(effect.Key, command.Actor, effect.Events, now)
+	}
+	return seq, nil
 }
 
 func (r *recorder) append(key aggregate.Key, actor *eventv1.Actor, events []*eventv1.Event, now time.Time) uint64 {

@@ -553,9 +553,51 @@ export declare type NumberedEntryJson = {
 };
 
 /**
+ * EntryPage is the response of /public/entries.json and /v1/feeds/entries.
+ *
+ * @generated from message tavolo.feed.v1.EntryPage
+ */
+export declare type EntryPageJson = {
+  /**
+   * Id of the subscription, which a reader needs for its NATS subjects. For public entries, the path of their page.
+   *
+   * @generated from field: string subscription = 1;
+   */
+  subscription?: string;
+
+  /**
+   * The entries, oldest first. There can be none even if `more` is true.
+   *
+   * @generated from field: repeated tavolo.feed.v1.NumberedEntry entries = 2;
+   */
+  entries?: NumberedEntryJson[];
+
+  /**
+   * The last number that this page covers, whether or not its entry is included.
+   *
+   * @generated from field: uint64 complete_to = 3;
+   */
+  completeTo?: string;
+
+  /**
+   * The next page is available now. Otherwise wait before you ask for it.
+   *
+   * @generated from field: bool more = 4;
+   */
+  more?: boolean;
+
+  /**
+   * URL of the next page. It is always present, so that a reader can store it and poll it.
+   *
+   * @generated from field: string next = 5;
+   */
+  next?: string;
+};
+
+/**
  * EntryKind is what an entry reports.
  *
  * @generated from enum tavolo.feed.v1.EntryKind
  */
-export declare type EntryKindJson = "ENTRY_KIND_UNSPECIFIED" | "ENTRY_KIND_RECORDED" | "ENTRY_KIND_FOLLOWED_UP" | "ENTRY_KIND_REVERSED" | "ENTRY_KIND_CORRECTED" | "ENTRY_KIND_STRUCK" | "ENTRY_KIND_CONTESTED" | "ENTRY_KIND_SETTLED" | "ENTRY_KIND_RECORD_RESTORED" | "ENTRY_KIND_WAITED_LONG";
+export declare type EntryKindJson = "ENTRY_KIND_UNSPECIFIED" | "ENTRY_KIND_RECORDED" | "ENTRY_KIND_FOLLOWED_UP" | "ENTRY_KIND_REVERSED" | "ENTRY_KIND_CORRECTED" | "ENTRY_KIND_STRUCK" | "ENTRY_KIND_CONTESTED" | "ENTRY_KIND_SETTLED" | "ENTRY_KIND_RECORD_RESTORED" | "ENTRY_KIND_WAITED_LONG" | "ENTRY_KIND_SENT" | "ENTRY_KIND_SENDING_TAKEN_BACK";
 
