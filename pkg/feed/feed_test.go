@@ -425,7 +425,7 @@ func TestFormats_HaveSameEntries(t *testing.T) {
 			inAtom = append(inAtom, e.childrenNamed("id")[0].text)
 		}
 
-		plain, err := feed.Entries(site, response, 50)
+		plain, err := feed.Entries(site, "/v1/feeds/entries", response, 50)
 		if err != nil {
 			t.Fatal(err)
 		}

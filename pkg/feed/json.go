@@ -27,32 +27,12 @@ func JSON(m proto.Message) ([]byte, error) {
 	return compact.Bytes(), err
 }
 
-// Entries encodes a page of feed entries as JSON:
-//
-//	{"subscription":"…","entries":[{"n":"1","entry":{…}}],"completeTo":"1","more":false,"next":"…"}
-//
-// next is the URL of the following page. It is present even if there are no more entries yet, so that a reader can poll
-// it. subscription is the id that the reader needs for its NATS subjects.
-func Entries(site Site, page *feedv1.PullResponse, limit uint32) ([]byte, error) {
-	entries := []json.RawMessage{}
-	for _, e := range page.Entries {
-		data, err := JSON(e)
-		if err != nil {
-			return nil, err
-		}
-		entries = append(entries, data)
-	}
-
-	cursor := formatUint(page.CompleteTo)
-	next := site.Query("/v1/feeds/entries", "after", cursor, "limit", formatNonZero(uint64(limit)))
-
-	return encodeJSON(struct {
-		Subscription string            `json:"subscription"`
-		Entries      []json.RawMessage `json:"entries"`
-		CompleteTo   string            `json:"completeTo"`
-		More         bool              `json:"more"`
-		Next         string            `json:"next"`
-	}{page.Subscription, entries, cursor, page.More, next})
+// Entries encodes a page of feed entries as an EntryPage in JSON. path is the URL path at which the pages are served.
+func Entries(site Site, path string, page *feedv1.PullResponse, limit uint32) ([]byte, error) {
+	return JSON(&feedv1.EntryPage{
+		Subscription: page.Subscription, Entries: page.Entries, CompleteTo: page.CompleteTo, More: page.More,
+		Next: site.Query(path, "after", formatUint(page.CompleteTo), "limit", formatNonZero(uint64(limit))),
+	})
 }
 
 func encodeJSON(v any) ([]byte, error) {

@@ -19,7 +19,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	server := StartWithRoom(t)
 	server.Record(meetingNextWeek(server.Room.Workspace))
 	follower := server.Subscribe(`{}`)
-	public := []string{"/public/feed.atom", "/public/feed.json", "/public/calendar.ics"}
+	public := []string{"/public/feed.atom", "/public/feed.json", "/public/entries.json", "/public/calendar.ics"}
 	server.Publish(true)
 	server.Decide()
 
@@ -68,7 +68,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 		}
 	}
 
-	for _, path := range []string{"/public/dsm/feed.atom", "/open-data/dsm/download", "/public/dsm"} {
+	for _, path := range []string{"/public/dsm/feed.atom", "/public/dsm/entries.json", "/open-data/dsm/download", "/public/dsm"} {
 		if r, _ := server.Get("", strings.Replace(path, "dsm", server.Room.Workspace,
 			1)); r.StatusCode != http.StatusNotFound {
 			t.Errorf("%s = %s, want 404", path, r.Status)

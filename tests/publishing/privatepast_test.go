@@ -75,6 +75,7 @@ func TestPrivatePastStaysPrivateUntilPublished(t *testing.T) {
 			"the list":               has(read(visitor, "/public/"+DSM)),
 			"the public search":      has(read(visitor, "/public/"+DSM+"?words=chiediamo")),
 			"the calendar":           has(read(visitor, "/public/"+DSM+"/calendar.ics?decisions=true")),
+			"the entries":            has(read(visitor, "/public/"+DSM+"/entries.json?limit=500")),
 			"the feed":               has(read(visitor, "/public/"+DSM+"/feed.json")),
 			"the open data":          has(read(visitor, "/open-data/"+DSM+"/download?format=popolo")),
 			"the signed file":        has(file.Departments[0].Detail.Views[0].Years[0].Headline.String()),

@@ -29,7 +29,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 	server := StartWithRoom(t)
 	server.Record(meetingNextWeek(server.Room.Workspace))
 	departmentPath := "/public/" + server.Room.Workspace + "/"
-	for _, file := range []string{"feed.atom", "feed.json", "calendar.ics"} {
+	for _, file := range []string{"feed.atom", "feed.json", "entries.json", "calendar.ics"} {
 		if r, data := server.Get("", departmentPath+file); r.StatusCode != http.StatusNotFound {
 			t.Errorf("%s of a department with nothing public = %d, %s; want 404", file, r.StatusCode, data)
 		}
@@ -42,7 +42,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 
 	for path, want := range map[string]string{
 		"/public/feed.json": "*", departmentPath + "feed.atom": "*", departmentPath + "calendar.ics": "*",
-		"/public/nowhere/feed.json": "*", "/public": "", "/v1/feeds/atom": "",
+		"/public/nowhere/feed.json": "*", "/public/entries.json": "*", "/public": "", "/v1/feeds/atom": "",
 	} {
 		r, _ := server.Get("", path, "Origin", "https://association.example", "Sec-Fetch-Site", "cross-site")
 		if got := r.Header.Get("Access-Control-Allow-Origin"); got != want {

@@ -24,6 +24,7 @@ import (
 // GET /v1/feeds/live                     a WebSocket with entries after a cursor (feedstream.go)
 // GET /v1/feeds/calendar.ics             the meetings of public initiatives
 // GET /public/…/feed.atom, calendar.ics  public data without a token (publicfeed.go)
+// GET /public/…/entries.json?after=n     the same as /v1/feeds/entries, without a token (publicentries.go)
 // GET /v1/feeds/keys                     the public key of the subscription's webhook signatures
 // GET /feeds                             the instructions, for anyone
 //
@@ -102,7 +103,7 @@ func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, tokenHash [
 		return err
 	}
 
-	data, err := feed.Entries(feedSite(r, page.Authority), page, limit)
+	data, err := feed.Entries(feedSite(r, page.Authority), r.URL.Path, page, limit)
 	if err != nil {
 		return err
 	}

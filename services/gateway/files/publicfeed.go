@@ -28,6 +28,7 @@ func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler reply.Hand
 		for name, format := range feedFormats {
 			handle("GET "+base+"feed."+name, forAnyOrigin(fl.publicFeed(queue, format)))
 		}
+		handle("GET "+base+"entries.json", forAnyOrigin(fl.publicEntryPages(queue)))
 		handle("GET "+base+"calendar.ics", forAnyOrigin(fl.publicCalendar))
 	}
 }
@@ -71,29 +72,12 @@ func (fl *Files) publicFeed(queue *exportQueue, format feedFormat) reply.Handler
 			return err
 		}
 
-		// A feed entry appears shortly after its commit. So the cache key must also change whenever the feeds service
-		// announces new entries.
-		announcementCount := fl.feedState.announcementCount.Load()
-		requestKey := []string{
-			access.FromContext(r.Context()).Base, r.URL.Path, publiclist.Query(filter).Encode(), lang,
-			fmt.Sprint(before, explicitLimit(r, limit), announcementCount),
-		}
-		key, err := fl.publicCacheKey(r.Context(), r.PathValue("workspace"), requestKey)
+		selection := []string{publiclist.Query(filter).Encode(), lang, fmt.Sprint(before, explicitLimit(r, limit))}
+		content, err := fl.cachedFeedPage(w, r, queue, selection, func() ([]byte, error) {
+			return fl.buildPublicFeed(r, filter, format, lang, before, limit)
+		})
 		if err != nil {
 			return err
-		}
-
-		content, isCached := fl.cacheFor(r).get(key)
-		if !isCached {
-			build := func() ([]byte, error) { return fl.buildPublicFeed(r, filter, format, lang, before, limit) }
-			err := queue.run(w, r, func() (err error) {
-				// Check the cache again, because another request may have built the feed while this one waited.
-				content, err = fl.cacheFor(r).getOrBuild(key, build)
-				return err
-			})
-			if err != nil {
-				return err
-			}
 		}
 
 		w.Header().Set("Content-Language", lang)
@@ -101,6 +85,33 @@ func (fl *Files) publicFeed(queue *exportQueue, format feedFormat) reply.Handler
 
 		return nil
 	}
+}
+
+// cachedFeedPage returns a page of a public feed from the cache, or else waits in the queue to build it. selection has
+// all that the page depends on besides its path.
+func (fl *Files) cachedFeedPage(
+	w http.ResponseWriter, r *http.Request, queue *exportQueue, selection []string, build func() ([]byte, error),
+) ([]byte, error) {
+	// A feed entry appears shortly after its commit. So the cache key must also change whenever the feeds service
+	// announces new entries.
+	announcementCount := fmt.Sprint(fl.feedState.announcementCount.Load())
+	requestKey := append([]string{access.FromContext(r.Context()).Base, r.URL.Path, announcementCount}, selection...)
+	key, err := fl.publicCacheKey(r.Context(), r.PathValue("workspace"), requestKey)
+	if err != nil {
+		return nil, err
+	}
+
+	content, isCached := fl.cacheFor(r).get(key)
+	if isCached {
+		return content, nil
+	}
+
+	err = queue.run(w, r, func() (err error) {
+		// Check the cache again, because another request may have built the page while this one waited.
+		content, err = fl.cacheFor(r).getOrBuild(key, build)
+		return err
+	})
+	return content, err
 }
 
 // If before is 0, buildPublicFeed returns the newest page.

@@ -270,7 +270,7 @@ func allGETRoutes() []string {
 	return patterns
 }
 
-var feedPathPattern = regexp.MustCompile(`/feed\.(atom|json)|/feeds/(atom|json|entries)`)
+var feedPathPattern = regexp.MustCompile(`/feed\.(atom|json)|/entries\.json|/feeds/(atom|json|entries)`)
 
 // IsFeed reports whether name, a route pattern or URL path, belongs to a feed of decisions.
 func IsFeed(name string) bool { return feedPathPattern.MatchString(name) }

@@ -30,6 +30,7 @@ func feedsPage(loc doc.Locale, base, natsURL string, offersMail bool) doc.Docume
 	}
 
 	apiBlocks := slices.Concat([]doc.Block{
+		paragraph("page/feeds-entries-free"), codeBlock("public-entries", `curl "`+base+`/public/entries.json?after=0"`),
 		codeBlock("token", "TOKEN=..."), paragraph("page/feeds-token"),
 		paragraph("page/feeds-entries"), curl("entries", "/v1/feeds/entries?after=0", ""),
 		paragraph("page/feeds-events"), curl("events", "/v1/feeds/events", "-N "),
