@@ -53,10 +53,7 @@ func (b *openAPIBuilder) body(a address) object {
 		})
 		return object{"schema": with(object{"version": text, "title": text, "next_url": text, "items": listOf(item)})}
 	case "entries":
-		return object{"schema": with(object{
-			"subscription": text, "completeTo": text, "more": object{"type": "boolean"}, "next": text,
-			"entries": listOf(b.ref((*feedv1.NumberedEntry)(nil).ProtoReflect().Descriptor())),
-		})}
+		return object{"schema": b.ref(b.entryPage)}
 	case "status":
 		return object{"schema": with(object{"status": text})}
 	}

@@ -54,6 +54,10 @@ func (a Alias) Fields() (names []string) {
 	return names
 }
 
+// Contract returns the .proto files as a FileDescriptorSet with comments, from which buf and protoc generate code.
+// Callers must not modify it.
+func Contract() []byte { return descriptorSet }
+
 // Files returns the descriptors of the .proto files, including their comments.
 var Files = sync.OnceValues(func() (*protoregistry.Files, error) {
 	var set descriptorpb.FileDescriptorSet
@@ -68,6 +72,21 @@ var Files = sync.OnceValues(func() (*protoregistry.Files, error) {
 
 	return files, nil
 })
+
+// findMessage returns the descriptor of a message, including its comments.
+func findMessage(name string) (protoreflect.MessageDescriptor, error) {
+	files, err := Files()
+	if err != nil {
+		return nil, err
+	}
+
+	descriptor, _ := files.FindDescriptorByName(protoreflect.FullName(name))
+	message, isMessage := descriptor.(protoreflect.MessageDescriptor)
+	if !isMessage {
+		return nil, fmt.Errorf("apidoc: api.binpb has no message %s", name)
+	}
+	return message, nil
+}
 
 func apiServices() (descriptors []protoreflect.ServiceDescriptor, err error) {
 	files, err := Files()

@@ -23,6 +23,8 @@ type openAPIBuilder struct {
 	Document   object
 	Parameters struct{ Language, Person, CommandID, Encoding, Base64 object } // shared headers and query parameters
 	Responses  struct{ File, Refusal object }
+
+	entryPage protoreflect.MessageDescriptor // no method returns it, so no service leads to it
 }
 
 // OpenAPI returns the OpenAPI 3.1 document. It has every API method at its Connect path, the given aliases, and
@@ -36,6 +38,10 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 	builder := &openAPIBuilder{}
 	if err := json.Unmarshal(openAPIOutline, builder); err != nil {
 		return nil, fmt.Errorf("apidoc: decode openapi.json: %w", err)
+	}
+
+	if builder.entryPage, err = findMessage("tavolo.feed.v1.EntryPage"); err != nil {
+		return nil, err
 	}
 
 	builder.schemas = schemas{

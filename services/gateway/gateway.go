@@ -6,6 +6,7 @@
 // POST /v1/ballot-box                        ballots of a blind vote, without a cookie (rpc/ballotbox.go)
 // GET  /v1/feeds/…                           decisions of public initiatives, for associations (files/feeds.go)
 // GET  /openapi.json /asyncapi.json /docs    the API reference, generated from the descriptors (pkg/apidoc)
+// GET  /contract.binpb                       those descriptors, for code generators
 // GET  /livez /readyz /version               for the operator; /status and /metrics need a permission (upkeep.go)
 // GET  /w/…/page /ballot /minutes /change …  pages without JavaScript (PageRoutes)
 // GET  /w/{workspace}/s/{session}            the client's page of a session, with its first responses (site/meeting)

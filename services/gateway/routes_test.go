@@ -35,7 +35,8 @@ func TestOpenAPI_HasEveryAddressForPrograms(t *testing.T) {
 	}
 	describedByAsyncAPI := []string{"/v1/live", "/v1/feeds/live"}
 	forCommandLine := []string{"/v1/export/releases"}
-	exempt := slices.Concat(forPeople, describedByAsyncAPI, forCommandLine, []string{"/openapi.json", "/asyncapi.json"})
+	descriptions := []string{"/openapi.json", "/asyncapi.json", "/contract.binpb"}
+	exempt := slices.Concat(forPeople, describedByAsyncAPI, forCommandLine, descriptions)
 
 	for _, pattern := range server.Gateway.Patterns() {
 		method, path, hasMethod := strings.Cut(pattern, " ")

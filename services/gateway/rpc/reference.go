@@ -40,6 +40,7 @@ func (api *API) Reference() map[string]http.Handler {
 		"/docs/{service}": api.Replies.Serve(serveServicePage),
 		"/openapi.json":   cached("application/json", func() ([]byte, error) { return apidoc.OpenAPI(api.Version, Aliases) }),
 		"/asyncapi.json":  cached("application/json", func() ([]byte, error) { return apidoc.AsyncAPI(api.Version) }),
+		"/contract.binpb": cached("application/protobuf", func() ([]byte, error) { return apidoc.Contract(), nil }),
 		"/docs": cached("text/html; charset=utf-8", func() ([]byte, error) {
 			return apidoc.Page(api.Version, Aliases)
 		}),

@@ -99,9 +99,6 @@ var (
 	Progress = declare[*apiv1.StandingRequest, *apiv1.StandingResponse]("standing")
 )
 
-// Subject returns the NATS subject of a query of the API, for example query.list_roles for the method ListRoles.
-func Subject(methodName string) string { return Service.Prefix + "." + snakeCase(methodName) }
-
 func declare[Request, Response proto.Message](name string) call.Method[Request, Response] {
 	return call.Declare[Request, Response](Service, name)
 }
