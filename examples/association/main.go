@@ -1,5 +1,8 @@
 // Command association prints each entry of a subscription, with a Watermill router. It continues where it stopped, also
 // after a restart of Tavolo. It imports nothing of Tavolo, so you can copy it. See docs/associations.md.
+//
+// To try it, start the demo with `task run -- --feeds-nats 127.0.0.1:4222`, and create a subscription on /following. Set
+// FEED_TOKEN to its access code, and FEED_ID to the field "subscription" of /v1/feeds/entries.
 package main
 
 import (

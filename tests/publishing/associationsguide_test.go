@@ -5,8 +5,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -23,8 +23,7 @@ func TestAssociationsGuide_EveryWayResumesAtItsCursor(t *testing.T) {
 	t.Parallel()
 
 	server := StartServer(t, node.Options{FeedsNATS: testport.Address(t), AllowLoopback: true})
-	server.ImportMinutes(guideMinutes(t))
-	server.CallJSON(apipath.InitiativeServiceSetPublication, `{"workspace":"`+DSM+`","initiative":"g1","public":true,"withPast":true}`, &struct{}{})
+	publishGuideMinutes(t, server)
 
 	posted := &LogBuffer{}
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -33,20 +32,17 @@ func TestAssociationsGuide_EveryWayResumesAtItsCursor(t *testing.T) {
 	}))
 	defer receiver.Close()
 
-	here := strings.NewReplacer("dsm-valle", DSM, "http://127.0.0.1:8420", server.URL, "https://tavolo.example.it", server.URL,
-		"https://example.org", receiver.URL, "curl -sSN", `echo "$FEED_ID $FEED_TOKEN"; exec curl -sSN`)
+	subscription := server.Subscribe(`{}`)
+	id, token := subscription.Subscription.ID, subscription.Token
 	commands, shown := guideBlocks(t, "associations.md", "sh"), guideBlocks(t, "associations.md", "json")
-	shell := shellBeside(t, server)
+	follow, addWebhook := commands[0], commands[2]
 
-	stream := StartInBackground(t, shell.command(t.Context(), here.Replace(commands[0].code))).Await("correctsStep")
-	_ = stream.Stop(syscall.SIGTERM)
-	printed := strings.Fields(stream.Out.String())
-	id, token := printed[0], printed[1]
-	_, entry, _ := strings.Cut(stream.Out.String(), "data: ")
-	expectShownFields(t, shown[0].code, entry)
+	shell := guideShell{t, t.TempDir(), []string{"TAVOLO=" + server.URL}}
+	ExpectTexts(t, "the first run of the script", shell.run(follow), "g1:"+march+":d1 decided")
+	expectShownFields(t, shown[0].code, string(ReadFile(t, filepath.Join(shell.dir, "page.json"))))
 
 	shell.env = append(shell.env, "FEED_TOKEN="+token)
-	shell.run(guideBlock{code: here.Replace(commands[1].code)})
+	shell.run(guideBlock{code: strings.ReplaceAll(addWebhook.code, "https://example.org", receiver.URL)})
 	Until(t, "the webhook gets the entry", func() bool { return posted.Has("/tavolo ") })
 	expectShownFields(t, shown[1].code, strings.TrimPrefix(posted.String(), "/tavolo "))
 
@@ -55,13 +51,17 @@ func TestAssociationsGuide_EveryWayResumesAtItsCursor(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	next := strings.TrimPrefix(strings.TrimSpace(string(ReadFile(t, filepath.Join(shell.dir, "next")))), server.URL)
 	server.Stop()
 	server.Start()
+	shell.run(guideBlock{code: "echo '" + server.URL + next + "' >next\n"}) // a test server starts on another port
 	server.ImportMinutes(guideMinutes(t, march, april))
 	server.AwaitEntries(token, 2)
+	awaitPublicEntries(t, server, next, 1)
 
 	cursor := `{"after":"` + first.Sequence + `"}`
 	expectOnlyApril := func(way, got string) { ExpectTexts(t, way, got, "g1:"+april, "!g1:"+march) }
+	expectOnlyApril("the second run of the script", shell.run(follow))
 	expectOnlyApril("NATS", askOverNATS(t, server, id, token, cursor))
 	expectOnlyApril("the WebSocket", askOverSocket(t, server, token, cursor))
 	_, page := server.Get(token, "/v1/feeds/entries?after="+first.Sequence)
@@ -121,6 +121,8 @@ func expectShownFields(t *testing.T, shown, got string) {
 		switch {
 		case value[0] == '{':
 			expectShownFields(t, string(value), string(have[name]))
+		case name == "entries" && have[name] != nil: // the guide shows the first one
+			expectShownFields(t, string(value[1:len(value)-1]), string(have[name][1:]))
 		case have[name] == nil, string(value) != `"…"` && string(value) != string(have[name]):
 			t.Errorf("%s = %s, but the guide shows %s", name, have[name], value)
 		}
