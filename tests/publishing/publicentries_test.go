@@ -113,3 +113,16 @@ func TestPublicEntries(t *testing.T) {
 		ExpectTexts(t, "the page", string(data), "g2:"+march, "!g1:")
 	})
 }
+
+func TestPublicEntries_TellOfASendingInImportedMinutes(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{Limits: WithoutRateLimits()})
+	publishGuideMinutes(t, server)
+	server.ImportMinutes(guideMinutes(t, march, april, "ratification: none, matter: group}",
+		"ratification: merit, matter: service}\n      acts: [{kind: sent, at: "+april+"}]"))
+
+	page := awaitPublicEntries(t, server, "/public/entries.json?after=1", 2)
+	ExpectTexts(t, "the request", string(page.Entries[0]), "ENTRY_KIND_RECORDED", `"label":"unsent"`)
+	ExpectTexts(t, "its sending", string(page.Entries[1]), "ENTRY_KIND_SENT", `"label":"waiting"`, `"correctsStep":false`)
+}
