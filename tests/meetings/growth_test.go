@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -97,10 +98,13 @@ func countReadsOfScreens(t *testing.T, years int) map[string]reads {
 			}
 		}
 
+		// The two histories share their last years, so their oldest entries cannot be compared.
+		startsAtOldest := strings.Contains(screen.Name, "/entries")
+
 		switch read := counter.sum(loaded.CorrelationIDs); {
 		case err != nil:
 			t.Errorf("load %s: %v", screen.Name, err)
-		case isFeed && feedsCached:
+		case isFeed && (feedsCached || startsAtOldest):
 			byScreen[screen.Name] = reads{scans: read.scans}
 		default:
 			byScreen[screen.Name], feedsCached = read, feedsCached || isFeed
