@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/services/gateway"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/pages"
 	"tavolo/services/gateway/web"
 )
 
@@ -24,7 +24,7 @@ func TestBrowserTestsKnowEveryRoute(t *testing.T) {
 	for pattern := range web.Screens {
 		patterns = append(patterns, strings.Replace(pattern, "/s/{id}", "/s/{session}", 1))
 	}
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range pages.Routes(true) {
 		if route.Get != nil && route.Kind != site.FileRoute && route.Kind != site.AssetRoute {
 			patterns = append(patterns, route.Path)
 		}

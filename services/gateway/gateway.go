@@ -8,8 +8,8 @@
 // GET  /openapi.json /asyncapi.json /docs    the API reference, generated from the descriptors (pkg/apidoc)
 // GET  /contract.binpb                       those descriptors, for code generators
 // GET  /livez /readyz /version               for the operator; /status and /metrics need a permission (upkeep.go)
-// GET  /w/…/page /ballot /minutes /change …  pages without JavaScript (PageRoutes)
-// GET  /w/{workspace}/s/{session}            the client's page of a session, with its first responses (site/meeting)
+// GET  /w/…/page /ballot /minutes /change …  pages without JavaScript, passed in Options.Pages
+// GET  /w/{workspace}/s/{session}            the client's page of a session, with its first responses, also in Options.Pages
 // GET  /v1/…/export/ /open-data/…/download   files for other programs (files/exports.go, files/opendata.go)
 // /                                          the web client, passed in Options.Web
 //
@@ -121,8 +121,10 @@ type Options struct {
 	Documents *documents.Store
 	// Web serves the web client on every path outside the API. If it is nil, those paths respond with 404.
 	Web http.Handler
-	// Style is the URL of the style sheet for pages without JavaScript. If it is empty, those pages are unstyled.
-	Style string
+	// Pages are the pages without JavaScript. Without them, the gateway serves only the API, the files and Web.
+	Pages []site.Route
+	// Assets are the style sheets and the script of those pages, and of the page for a refusal.
+	Assets site.Assets
 	// ClientVersion is the version of the web client. Every response carries it in the header Tavolo-Client, so that an
 	// open page notices an update. If it is empty, the header is omitted.
 	ClientVersion string
@@ -283,7 +285,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 
 	g.site = &site.Site{
 		Conn: options.Conn, Limits: limits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
-		Files: g.files, Style: options.Style, ReadersURL: options.ReadersURL, Web: g.serveWebClient,
+		Files: g.files, Assets: options.Assets, ReadersURL: options.ReadersURL, Web: g.serveWebClient,
 		ServerState: g.healthForAdmin, Now: options.Clock, Uploads: options.Uploads,
 		CodeKey: []byte(access.NewSecret(access.TokenBytes)),
 	}
@@ -349,7 +351,7 @@ func (g *Gateway) newHandler() (http.Handler, error) {
 		mux.Handle("GET "+alias.Path, g.edge.Limited(g.guard.Authenticated(handler)))
 	}
 
-	g.site.Register(mux.Handle, PageRoutes(g.options.Documents != nil))
+	g.site.Register(mux.Handle, g.options.Pages)
 	g.registerFileRoutes(mux)
 	g.files.FeedRoutes(mux.Handle)
 	if g.options.DemoLink != nil {

@@ -26,6 +26,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/site/pages"
 )
 
 // matchesFiles reports whether a route is one of the files that a documented path stands for.
@@ -28,7 +28,7 @@ func TestOpenAPI_HasEveryAddressForPrograms(t *testing.T) {
 	}
 
 	forPeople := []string{"/", "/v1/", "/docs", "/docs/{service}", "/docs.css", "/me/data.html"}
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range pages.Routes(true) {
 		if !strings.HasPrefix(route.Path, "/v1/") {
 			forPeople = append(forPeople, route.Path)
 		}

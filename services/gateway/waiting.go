@@ -7,16 +7,12 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/admin"
 )
 
-// ClockCheckPage is the page that asks visitors for today's date when the server's clock may be wrong.
-type ClockCheckPage = admin.ClockCheckPage
-
 // AskForDate starts a placeholder HTTP server on the gateway's address, for use while the system clock looks wrong.
-// Browsers get a page that asks for today's date, and programs get the temporary error clock/unconfirmed. The caller
+// Browsers get question, which asks for today's date, and programs get the temporary error clock/unconfirmed. The caller
 // must close the returned server before starting the real gateway. Options.Conn is not needed.
-func AskForDate(options Options, question *ClockCheckPage) (*http.Server, error) {
+func AskForDate(options Options, question site.Handler) (*http.Server, error) {
 	g := &Gateway{options: options}
 	if err := g.buildAPI(DefaultLimits.Edge); err != nil {
 		return nil, err
@@ -29,10 +25,10 @@ func AskForDate(options Options, question *ClockCheckPage) (*http.Server, error)
 
 	// This minimal Site renders only the page that asks for the date.
 	minimalSite := &site.Site{
-		Limits: DefaultLimits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, Style: options.Style,
+		Limits: DefaultLimits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, Assets: options.Assets,
 		Now: g.options.Clock,
 	}
-	questionPage := minimalSite.Handler(site.NoAuthPageRoute, question.Serve, nil)
+	questionPage := minimalSite.Handler(site.NoAuthPageRoute, question, nil)
 
 	mux := &g.routes
 	mux.HandleFunc("GET /livez", reportAlive)

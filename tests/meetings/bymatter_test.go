@@ -14,8 +14,8 @@ import (
 
 	"tavolo/internal/testkit/testrace"
 	"tavolo/pkg/sample"
-	"tavolo/services/gateway"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/pages"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/benchhost"
 	. "tavolo/tests/systemtest"
@@ -61,7 +61,7 @@ func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 		return slices.Compact(slices.Sorted(slices.Values(found)))
 	}
 
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range pages.Routes(true) {
 		isPage := route.Get != nil && route.Kind != site.FileRoute && route.Kind != site.AssetRoute
 		if !isPage || strings.Contains(route.Path, "{decision}") {
 			continue

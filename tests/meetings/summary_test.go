@@ -25,7 +25,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway"
+	"tavolo/services/gateway/site/pages"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
@@ -262,7 +262,7 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 	l.operator.Call(&apiv1.GetDecisionRequest{Workspace: l.workspace, Decision: summaryDecision}, view)
 	label := outcometext.AsPublished(catalogue.English, view.Summary, outcometext.Names{}).Label
 
-	for _, route := range gateway.PageRoutes(false) {
+	for _, route := range pages.Routes(false) {
 		path := ids.Replace(route.Path)
 		if route.Get == nil || strings.Contains(path, "{") || strings.HasSuffix(path, ".json") {
 			continue

@@ -23,6 +23,7 @@ import (
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
 )
 
@@ -89,7 +90,7 @@ func floodRoutes() (routes []floodRoute) {
 		}})
 	}
 
-	for _, route := range slices.Concat(gateway.PageRoutes(true), gateway.FileRoutes(new(files.Files))) {
+	for _, route := range slices.Concat(pages.Routes(true), gateway.FileRoutes(new(files.Files))) {
 		if route.Post != nil {
 			routes = append(routes, floodRoute{route.Path, largestForms})
 		}

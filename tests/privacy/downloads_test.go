@@ -10,6 +10,7 @@ import (
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
 )
 
@@ -26,7 +27,7 @@ func (r *namingRecord) expectDownloadsFitTheirReaders(parameters map[string][]st
 
 	// A meeting's calendar shares its route with a query, and so is in no table.
 	calendar := site.Route{Path: "/v1/workspaces/{workspace}/sessions/{session}.ics", Kind: site.FileRoute, Readers: audience.Minutes}
-	routes := slices.Concat(gateway.PageRoutes(true), gateway.FileRoutes(new(files.Files)))
+	routes := slices.Concat(pages.Routes(true), gateway.FileRoutes(new(files.Files)))
 	routes = append(slices.DeleteFunc(routes, func(route site.Route) bool { return route.Get == nil }), calendar)
 
 	for _, reader := range []string{"member", "facilitator", "administrator"} {

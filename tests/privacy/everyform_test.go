@@ -13,8 +13,8 @@ import (
 
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway"
 	gatewaysite "tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
 )
 
@@ -26,7 +26,7 @@ func TestEveryFormKeepsTextAndIgnoresEnter(t *testing.T) {
 	group := prepareGroup(t)
 	srv := group.holdMeeting(t, drawSecrets(1, len(group.people)))
 	parameters := srv.addSubjectsOfForms(group.parameters())
-	routes := slices.DeleteFunc(gateway.PageRoutes(true), func(route gatewaysite.Route) bool {
+	routes := slices.DeleteFunc(pages.Routes(true), func(route gatewaysite.Route) bool {
 		return route.Get == nil || route.Kind == gatewaysite.FileRoute || route.Kind == gatewaysite.AssetRoute
 	})
 

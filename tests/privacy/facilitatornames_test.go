@@ -11,8 +11,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
 )
 
@@ -71,7 +71,7 @@ func (r *namingRecord) readPages(reader string) (handouts, screens map[string]st
 	parameters["jointdocument"] = []string{"casa:testo"}
 
 	handouts, screens = map[string]string{}, map[string]string{}
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range pages.Routes(true) {
 		if route.Get == nil {
 			continue
 		}

@@ -19,6 +19,7 @@ import (
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
 )
 
@@ -100,7 +101,7 @@ func TestTokenGivesNoOneAccess(t *testing.T) {
 			}
 		}
 
-		for _, route := range slices.Concat(gateway.PageRoutes(true), gateway.FileRoutes(new(files.Files))) {
+		for _, route := range slices.Concat(pages.Routes(true), gateway.FileRoutes(new(files.Files))) {
 			path := regexp.MustCompile(`\{[^}]*}`).ReplaceAllString(route.Path, DSM)
 			if route.Post != nil && route.Kind != site.NoAuthPageRoute && !isRefused(path) {
 				t.Errorf("%v may post to %s, want a refusal", right, route.Path)

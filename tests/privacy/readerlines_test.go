@@ -18,9 +18,9 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway"
 	gatewaysite "tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
 )
 
@@ -83,7 +83,7 @@ func TestEveryLineOnReadersIsTrue(t *testing.T) {
 	MustCallAs[apiv1.MeView](srv.browserOf("member"), &apiv1.SetLanguageRequest{Language: "en"})
 
 	var paths []string
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range pages.Routes(true) {
 		if route.Get != nil && route.Kind != gatewaysite.FileRoute && route.Kind != gatewaysite.AssetRoute {
 			paths = append(paths, PathsFor(route.Path, parameters)...)
 		}

@@ -14,11 +14,11 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/live"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/site/pages"
 )
 
 // This file takes its requests from the contract and the routing tables, so a test that reads everything covers a new
@@ -150,7 +150,7 @@ var machineRoutes = regexp.MustCompile(`/status$|/checkpoint$`)
 func ReadableRoutes() []string {
 	patterns := []string{"/me/data.json", "/pages?workspace={workspace}&initiative={initiative}",
 		"/w/{workspace}/report?initiative={initiative}", "/v1/workspaces/{workspace}/export/{file}?initiative={initiative}"}
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range pages.Routes(true) {
 		if route.Get != nil {
 			patterns = append(patterns, route.Path)
 		}

@@ -19,6 +19,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
 )
 
 var actForm = regexp.MustCompile(

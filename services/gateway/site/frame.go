@@ -12,7 +12,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/web"
 )
 
 // The frame is the header, tabs, breadcrumbs and footer around a page. It is derived from the page's URL and the
@@ -28,9 +27,10 @@ func (r *Request) frame() doc.Frame {
 	accountID := cmp.Or(r.AccessContext().PageAccount, r.AccessContext().Account)
 
 	return doc.Frame{
-		Lang: r.Locale(), Here: pageURL, Style: r.Style, FrameStyle: web.FrameStyle(), DeviceScript: web.DeviceScript(),
-		MinutesStyle: web.MinutesStyle(), Person: accountID, Reader: r.headerUser(), Trail: r.trail(),
-		Workspace: r.Workspace(), Voice: r.voice(), IsOutdated: r.isOutdated(),
+		Lang: r.Locale(), Here: pageURL, Person: accountID, Reader: r.headerUser(), Trail: r.trail(),
+		Style: r.Assets.Style, FrameStyle: r.Assets.FrameStyle, MinutesStyle: r.Assets.MinutesStyle,
+		DeviceScript: r.Assets.DeviceScript,
+		Workspace:    r.Workspace(), Voice: r.voice(), IsOutdated: r.isOutdated(),
 	}
 }
 

@@ -35,9 +35,8 @@ type Site struct {
 	Files   *files.Files
 	Uploads UploadReaders
 	// Now is the clock of the gateway.
-	Now func() time.Time
-	// Style is the address of the style sheet; "" for none.
-	Style string
+	Now    func() time.Time
+	Assets Assets
 	// ReadersURL is the NATS URL at which outside organisations can subscribe to feeds, or "" if there is none.
 	ReadersURL string
 	// Web serves the JavaScript client.
@@ -46,6 +45,13 @@ type Site struct {
 	ServerState func(*http.Request) (upkeep.State, error)
 	// CodeKey is the HMAC key from which printed one-time codes are derived. It is generated anew at each start.
 	CodeKey []byte
+}
+
+// Assets has the addresses of the files that the frame of a page loads. An empty address loads nothing.
+type Assets struct {
+	Style, FrameStyle, MinutesStyle string
+	// DeviceScript sends a page's forms, keeps drafts, and looks after the offline copy.
+	DeviceScript string
 }
 
 // Handler responds to a request. If it returns an error, the route turns the error into an error response.

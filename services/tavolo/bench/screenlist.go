@@ -21,11 +21,11 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/pages"
 )
 
 // The list of resources is derived from the routing tables and the API definition, so a new page, feed or query is
@@ -238,7 +238,7 @@ func allGETRoutes() []string {
 		"/me/data.html", "/me/data.json", "/v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics",
 		"/v1/workspaces/{workspace}/sessions/{session}.ics", "/feeds/sample.atom", "/feeds/sample.json",
 	}
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range pages.Routes(true) {
 		if route.Get != nil {
 			patterns = append(patterns, route.Path)
 		}

@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/services/gateway"
+	"tavolo/services/gateway/site/admin"
 	"tavolo/services/people"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/terminal"
@@ -102,7 +103,7 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	}
 	defer filelock.Release(lock) // the services lock the folder again when they start
 
-	dateQuestion := &gateway.ClockCheckPage{Now: o.now, Logger: o.Logger}
+	dateQuestion := &admin.ClockCheckPage{Now: o.now, Logger: o.Logger}
 	// The clock may be wrong, so a single-machine installation (with embedded NATS) shows a page that asks users for
 	// today's date. A cluster machine serves nothing, so that the proxy sends users to the other gateway.
 	servesDatePage := o.embedsNATS() && o.runs(bus.Gateway)
@@ -111,7 +112,7 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 			o.Logger.Warn("serve: the clock jumped ahead; failed to load the devices that may confirm the date; "+
 				"if the system date is correct, restart with --confirm-date", "error", err)
 		}
-		if o.datePage, err = gateway.AskForDate(o.baseGatewayOptions(), dateQuestion); err != nil {
+		if o.datePage, err = gateway.AskForDate(o.baseGatewayOptions(), dateQuestion.Serve); err != nil {
 			return err
 		}
 		o.Listen = o.datePage.Addr

@@ -25,6 +25,7 @@ import (
 	"tavolo/services/clerk"
 	"tavolo/services/feeds"
 	"tavolo/services/gateway"
+	"tavolo/services/gateway/site/pages"
 	"tavolo/services/gateway/web"
 	"tavolo/services/ledger"
 	"tavolo/services/people"
@@ -300,7 +301,7 @@ func (o Options) baseGatewayOptions() gateway.Options {
 	return gateway.Options{
 		Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes, Limits: o.Limits,
 		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
-		Web: web.Handler(), Style: web.Style(), ClientVersion: web.Script(), Sentence: catalogue.Sentence,
+		Web: web.Handler(), Assets: pages.Assets(), ClientVersion: web.Script(), Sentence: catalogue.Sentence,
 		LogRequests: o.LogRequests, Clock: o.Clock,
 	}
 }
@@ -346,6 +347,7 @@ func (n *Node) startGateway(ctx context.Context, nc *nats.Conn) (err error) {
 	}
 
 	o.closeDatePage() // after a clock jump, a temporary "confirm the date" page may still occupy the port
+	gatewayOptions.Pages = pages.Routes(gatewayOptions.Documents != nil)
 	if n.Gateway, err = gateway.Start(gatewayOptions); err != nil {
 		return err
 	}

@@ -14,9 +14,11 @@ import (
 	"tavolo/pkg/documents"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
-	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/questionnaires"
 )
+
+// AddPages completes the options of every gateway that a test starts. Package withpages sets it. Without that, a gateway
+// has no pages, so that a test of its own packages does not compile them all again.
+var AddPages = func(*gateway.Options) {}
 
 // Start starts a gateway with fake services for a test. The optional functions modify the default limits.
 func Start(t testing.TB, adjustLimits ...func(*gateway.Limits)) *Server {
@@ -46,13 +48,7 @@ func StartWith(t testing.TB, options gateway.Options, adjustLimits ...func(*gate
 	t.Cleanup(s.Conn.Close)
 
 	// A test program cannot play the child process that reads uploads.
-	options.Uploads = site.UploadReaders{
-		List: func(_ context.Context, file []byte) (string, error) { return questionnaires.ReadList(file) },
-		LimeSurvey: func(_ context.Context, file []byte, options site.LimeSurveyOptions) (site.LimeSurveyImport, error) {
-			return questionnaires.ReadLimeSurvey(file, options)
-		},
-		PDF: func(_ context.Context, file []byte) ([]byte, error) { return documents.WithoutAuthor(file) },
-	}
+	options.Uploads.PDF = func(_ context.Context, file []byte) ([]byte, error) { return documents.WithoutAuthor(file) }
 
 	limits := gateway.DefaultLimits
 	for _, adjust := range adjustLimits {
@@ -77,6 +73,7 @@ func (s *Server) StartGateway(options gateway.Options) (*gateway.Gateway, error)
 		options.Clock = testclock.Now
 	}
 	options.Logger = slog.New(slog.NewTextHandler(s.Log, nil))
+	AddPages(&options)
 
 	started, err := gateway.Start(options)
 	if err != nil {

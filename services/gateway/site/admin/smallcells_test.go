@@ -7,6 +7,7 @@ import (
 	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
 )
 
 // The views service has the new threshold only for a query that waits for its commit.

@@ -11,6 +11,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
 )
 
 func TestMemberWritesOnAnItemBeforehand(t *testing.T) {

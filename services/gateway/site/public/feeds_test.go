@@ -11,6 +11,7 @@ import (
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/internal/doctest"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -17,6 +17,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
 )
 
 const (
