@@ -50,7 +50,7 @@ tasks:
     deps: [node]
     run: once
     silent: true
-    dir: services/gateway/web
+    dir: web/client
     cmds:
       - echo "Building the web client. The first time, npm downloads its libraries."
       - test -d node_modules && test node_modules/.package-lock.json -nt package-lock.json || npm ci --ignore-scripts --no-audit --no-fund
@@ -64,11 +64,12 @@ tasks:
       - words.mjs
       - tsconfig.json
       - src/**/*
-      - ../site/*/*.html
-      - ../internal/owndata/*.html
-      - ../../../internal/**/*.json
-      - ../../../pkg/catalogue/*/*.json
-      - ../../../pkg/domain/workspace/suggested.json
+      - ../pages/*/*.html
+      - ../../services/gateway/site/forms/*.html
+      - ../../services/gateway/internal/owndata/*.html
+      - ../../pkg/formats/doc/*.html
+      - ../../pkg/text/**/*.json
+      - ../../pkg/domain/workspace/suggested.json
     generates: [dist/index.html, .screens.json]
 
   # These packages do not embed the client, so they use the processors while npm waits for the network.
@@ -91,8 +92,8 @@ tasks:
     env: {GOGC: "400"} # the compiler and the linker need a seventh less processor time
     cmds:
       - echo "Compiling Tavolo."
-      - "{{.GO_BUILD}} -o tavolo ./services/tavolo"
-    sources: ["go.mod", "go.sum", "pkg/**/*", "internal/**/*", "services/**/*.go", "services/**/*.sql", "services/tavolo/demo/*.yaml", "proto/**/*.go", "examples/*", "services/gateway/site/**/*", "services/gateway/internal/**/*.html", "services/gateway/web/dist/**/*"]
+      - "{{.GO_BUILD}} -o tavolo ./cmd/tavolo"
+    sources: ["go.mod", "go.sum", "cmd/**/*", "web/pages/**/*", "web/client/*.go", "web/client/dist/**/*", "services/**/*", "pkg/**/*", "proto/**/*.go", "examples/*"]
     generates: [tavolo]
 
   test:
@@ -180,19 +181,19 @@ tasks:
   client-tests:
     desc: The unit tests of the web client.
     deps: [client]
-    dir: services/gateway/web
+    dir: web/client
     cmds: [node check.mjs]
 
   browser-tests:
     desc: The screens in a real browser (Chromium).
     deps: [build, test-programs]
-    dir: services/gateway/web
+    dir: web/client
     cmds: ['PATH="$PATH:/usr/sbin" npm run --silent e2e -- {{.CLI_ARGS}}'] # Debian keeps nginx and haproxy there
 
   firefox:
     desc: Entering, voting and the group's tabs in Firefox.
     deps: [build]
-    dir: services/gateway/web
+    dir: web/client
     preconditions:
       - {sh: 'test -x "${FIREFOX:-/usr/bin/firefox-esr}"', msg: "Firefox is missing. On Debian: apt-get install firefox-esr"}
     cmds: [node --test e2e/firefox.mjs]
@@ -200,7 +201,7 @@ tasks:
   screenshots:
     desc: Take the pictures of the documentation. Needs Poppler's pdftoppm.
     deps: [build]
-    dir: services/gateway/web
+    dir: web/client
     cmds: [node shots.mjs]
 
   check:
@@ -222,36 +223,36 @@ tasks:
     cmds:
       - cmd: |
           found=$(go tool -modfile=deploy/tools.mod deadcode ./...) || exit 1
-          dead=$(echo "$found" | grep -vE '^(tests|internal/testkit|pkg/faults)/|test/[^/]+\.go:' || true)
+          dead=$(echo "$found" | grep -vE '^(tests|pkg/testkit)/|test/[^/]+\.go:' || true)
           test -z "$dead" || { echo "$dead"; echo "delete these functions, or move them into test files"; exit 1; }
 
   types:
     desc: Refuse TypeScript with wrong types.
     deps: [client]
-    dir: services/gateway/web
+    dir: web/client
     cmds: [node_modules/.bin/tsc --noEmit]
 
   biome:
     desc: Refuse what Biome finds in new TypeScript.
-    dir: services/gateway/web
+    dir: web/client
     cmds: ["{{.BIOME}} ci --no-errors-on-unmatched"]
 
   imports:
     desc: Refuse an import of the client that goes against its layers or closes a circle.
     deps: [client]
-    dir: services/gateway/web
+    dir: web/client
     cmds: ["{{.DEPCRUISE}} src"]
 
   weights:
     desc: Refuse a screen of the client that loads more than its budget, and list what each loads.
     deps: [client]
-    dir: services/gateway/web
+    dir: web/client
     cmds: [node weights.mjs]
 
   format:
     desc: Refuse Go files that gofmt would change.
     cmds:
-      - cmd: files=$(gofmt -l deploy examples internal pkg services tests); test -z "$files" || { echo "run gofmt -w on $files"; exit 1; }
+      - cmd: files=$(gofmt -l cmd deploy examples pkg services tests web/pages web/client/*.go); test -z "$files" || { echo "run gofmt -w on $files"; exit 1; }
 
   proto:
     desc: The contract. Lint, no breaking change against what was published, generated code is what the contract says.
@@ -277,14 +278,14 @@ tasks:
           cd "$new" && find . -name '*.go' | while read -r f; do
             cmp -s "$f" "{{.ROOT_DIR}}/$f" || { echo "$f is not what the contract says: run task gen"; exit 1; }
           done
-          {{.BUF}} build "{{.ROOT_DIR}}" -o "$new/api.binpb" && cmp -s "$new/api.binpb" "{{.ROOT_DIR}}/pkg/apidoc/api.binpb" || { echo "pkg/apidoc/api.binpb is old: run task gen"; exit 1; }
+          {{.BUF}} build "{{.ROOT_DIR}}" -o "$new/api.binpb" && cmp -s "$new/api.binpb" "{{.ROOT_DIR}}/services/gateway/apidoc/api.binpb" || { echo "services/gateway/apidoc/api.binpb is old: run task gen"; exit 1; }
 
   gen:
     desc: Generate the code that the contract says.
     cmds:
       - "{{.BUF}} generate"
-      - "{{.BUF}} build -o pkg/apidoc/api.binpb"
-      - cmd: cd services/gateway/web && npm run --silent gen
+      - "{{.BUF}} build -o services/gateway/apidoc/api.binpb"
+      - cmd: cd web/client && npm run --silent gen
 
   publish-contract:
     desc: Make today's contract the one that later ones must not break. Part of a release, never of a fix.
@@ -332,7 +333,7 @@ tasks:
     cmds:
       - rm -rf .package
       - mkdir -p {{.USR}}/bin
-      - "{{.RELEASE_GO}} {{.GO_BUILD}} -trimpath -o {{.USR}}/bin/tavolo ./services/tavolo"
+      - "{{.RELEASE_GO}} {{.GO_BUILD}} -trimpath -o {{.USR}}/bin/tavolo ./cmd/tavolo"
       - install -D -m 644 -t {{.USR}}/lib/systemd/system deploy/package/*.service deploy/package/*.timer
       - install -D -m 755 deploy/package/mount-storage.sh {{.USR}}/lib/tavolo/mount-storage
       - install -D -m 644 deploy/package/sysusers.conf {{.USR}}/lib/sysusers.d/tavolo.conf

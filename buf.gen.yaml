@@ -7,5 +7,5 @@ plugins:
     out: proto
     opt: [paths=source_relative, simple]
   - local: [go, run, ./deploy/protoc-gen-queries]
-    out: internal/transport/call
+    out: pkg/bus/call
     strategy: all

@@ -72,7 +72,7 @@ GO
 "$task" --silent build test-programs
 GOFLAGS="$(sed -n 's/^  GOFLAGS: //p' Taskfile.yml) -overlay=$folder/overlay.json '-exec=$PWD/deploy/other-day.sh --exec'"
 export GOFLAGS TAVOLO_BIN=$folder/tavolo
-go build -ldflags="-s -w" -o "$TAVOLO_BIN" ./services/tavolo
+go build -ldflags="-s -w" -o "$TAVOLO_BIN" ./cmd/tavolo
 
 start_at "$TESTS_MOMENT"
 export FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 # with that "fix", Chromium never loads a page

@@ -8,7 +8,7 @@ PATH="$PATH:/usr/sbin"
 proxies="caddy nginx haproxy"
 tools="python3 curl jq dpkg"
 
-find_browser="$(dirname "$0")/../services/gateway/web/e2e/findbrowser.mjs"
+find_browser="$(dirname "$0")/../web/client/e2e/findbrowser.mjs"
 service_policy=${SERVICE_POLICY:-/usr/sbin/policy-rc.d} # a test names another file
 
 case "${1:-}" in

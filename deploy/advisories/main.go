@@ -51,7 +51,7 @@ func run(w io.Writer, forRelease bool) bool {
 	}
 
 	audit := exec.Command("npm", "audit", "--omit=dev", "--json")
-	audit.Dir = "services/gateway/web"
+	audit.Dir = "web/client"
 	output, _ := audit.Output() // the exit status is nonzero both for a vulnerability and for a registry error
 
 	vulnerablePackages, err := clientVulnerabilities(output)
@@ -102,7 +102,7 @@ func scanTavoloBinary() ([]vulnerability, error) {
 
 	// Build the program here, because a release binary lacks the function names that govulncheck needs.
 	program := filepath.Join(folder, "tavolo")
-	build := exec.Command("go", "build", "-ldflags=-w", "-o", program, "./services/tavolo")
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", program, "./cmd/tavolo")
 	if out, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("build the tavolo binary for the vulnerability scan: %w: %s", err, out)
 	}

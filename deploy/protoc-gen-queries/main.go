@@ -22,9 +22,9 @@ func main() { protogen.Options{}.Run(generate) }
 func generate(plugin *protogen.Plugin) error {
 	plugin.SupportedFeatures = uint64(pluginpb.CodeGeneratorResponse_FEATURE_PROTO3_OPTIONAL)
 
-	queries := plugin.NewGeneratedFile("query/api.pb.go", "tavolo/internal/transport/call/query")
+	queries := plugin.NewGeneratedFile("query/api.pb.go", "tavolo/pkg/bus/call/query")
 	queries.P(header, "package query")
-	paths := plugin.NewGeneratedFile("apipath/api.pb.go", "tavolo/internal/transport/call/apipath")
+	paths := plugin.NewGeneratedFile("apipath/api.pb.go", "tavolo/pkg/bus/call/apipath")
 	paths.P(header, "package apipath")
 
 	for _, file := range plugin.Files {

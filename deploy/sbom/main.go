@@ -24,7 +24,7 @@ import (
 	"strings"
 )
 
-const lockFile = "services/gateway/web/package-lock.json"
+const lockFile = "web/client/package-lock.json"
 
 // stylesPackage is a development dependency whose styles and fonts the build copies into the client.
 const stylesPackage = "bootstrap-italia"

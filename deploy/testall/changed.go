@@ -83,7 +83,7 @@ func planQuickRun(files []string, packages []goPackage) (plan quickRun) {
 		plan.suites = append(plan.suites, testSuite{name: "Go tests", command: append([]string{"go", "test"}, quick...)})
 	}
 	plan.suites = append(plan.suites, taskSuite("formatting", "format"))
-	if touches("services/gateway/web/") || touches("pkg/catalogue/") {
+	if touches("web/client/") || touches("pkg/text/catalogue/") {
 		plan.suites = append(plan.suites, taskSuite("client tests", "client-tests"), taskSuite("types", "types"))
 	}
 	if touches("proto/") {

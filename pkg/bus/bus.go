@@ -1,23 +1,3 @@
-// Package bus connects the services of Tavolo over NATS. The NATS server is either embedded in the program or external,
-// with the same subjects, users and permissions in both modes.
-//
-//	service ──Call─────► cmd.<workspace>, query.<name>, people.<name> ──Serve──► service
-//	views   ──publish──► changed.<workspace>.<topic>       ──► gateway
-//	people  ──publish──► left.<device>                     ──► gateway
-//	herald  ──publish──► feed.<subscription>.>             ──► external feed readers (readers.go)
-//	ledger  ──publish──► log.<workspace>.<aggregate>.<id>  ──► stream LOG_<workspace> (package eventlog)
-//
-// Each service has its own NATS user, and grants.go lists the subjects that each user may publish and subscribe to. The
-// embedded server gives every user a new random password at each start. In-process connections authenticate like any
-// other.
-//
-// The package guarantees that:
-//
-//   - JetStream syncs every write before it acknowledges it, so a power cut loses no acknowledged data.
-//   - Only one process at a time opens a store directory.
-//   - A service can do only what its grant allows (INV-26).
-//
-// The packages eventlog and clerk define the streams and the contents of their messages.
 package bus
 
 import (
@@ -35,9 +15,9 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/storage/filelock"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/filelock"
+	"tavolo/pkg/storage/natsfiles"
 )
 
 const (

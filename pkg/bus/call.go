@@ -7,8 +7,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/domain/decider"
 )
 
 // Call sends a request to the service that handles method, and returns the response. Timeouts and errors are as for

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
 )
 
 // This file stops a query whose caller has gone. Other requests run until their timeout, because they change something.

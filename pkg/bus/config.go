@@ -8,7 +8,7 @@ import (
 	"text/template"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // This file generates the configuration of a NATS server from the grants in grants.go. The embedded server starts from

@@ -5,15 +5,15 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/transport/call"
-	"tavolo/internal/transport/call/announce"
-	"tavolo/internal/transport/call/ballotcall"
-	"tavolo/internal/transport/call/clerkcall"
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/internal/transport/call/ledgercall"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/call/clerkcall"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/storage/natsfiles"
 )
 
 // This file defines the NATS permissions of each service. The embedded server, the configuration for an external

@@ -19,7 +19,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // openDoor opens a Door that admits clients with the token token-<id>, for an hour.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call/ballotcall"
-	"tavolo/internal/transport/call/ledgercall"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/domain/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 

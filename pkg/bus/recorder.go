@@ -9,9 +9,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/ballotcall"
-	"tavolo/internal/transport/call/ledgercall"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/domain/decider"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/domain/decider"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

@@ -6,8 +6,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/domain/decider"
 )
 
 const (

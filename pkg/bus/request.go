@@ -15,8 +15,8 @@ import (
 	"github.com/nats-io/nuid"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/failedwrites"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/failedwrites"
 )
 
 // This file sends requests and encodes refusals (errors with a stable code). A refusal's code travels in the micro
@@ -117,7 +117,7 @@ func Member(ctx context.Context) (participant string, ok bool) {
 
 type audienceKey struct{}
 
-// WithAudience returns a context whose requests carry the place of their reader. Only package internal/privacy/audience reads
+// WithAudience returns a context whose requests carry the place of their reader. Only package pkg/privacy/audience reads
 // and writes the value.
 func WithAudience(ctx context.Context, place string) context.Context {
 	return context.WithValue(ctx, audienceKey{}, place)

@@ -16,8 +16,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
-	"tavolo/internal/storage/failedwrites"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/failedwrites"
 )
 
 // This file serves requests with the NATS micro framework, which provides discovery, statistics and queue groups. The

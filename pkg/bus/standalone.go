@@ -8,9 +8,9 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"tavolo/internal/storage/filelock"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/filelock"
+	"tavolo/pkg/storage/natsfiles"
 )
 
 // RunServer runs a NATS server from a configuration file until ctx ends, as the program nats-server would. It stores

@@ -1,6 +1,7 @@
 // Package domain holds the business rules of Tavolo. The packages below it do no I/O and use neither the clock nor
 // randomness. Each is either a decider, which returns the events that a command causes, or a set of pure functions
-// that derive information from events.
+// that derive information from events. A rule belongs here if it says what may happen or what an outcome means. The
+// packages import only one another and the contract.
 //
 // Screens and documents use the words of docs/glossary.md. Some names in the code differ from them, because events and
 // the API cannot be renamed:
@@ -28,5 +29,5 @@
 //   - A sealed text is encrypted. Each name and text in the event log has its own key, so that it can be erased.
 //
 // Other packages store events (pkg/eventlog), authorize commands (services/gateway/access/grants.go) and have the
-// sentences that people read (pkg/catalogue).
+// sentences that people read (pkg/text/catalogue).
 package domain

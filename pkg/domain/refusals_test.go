@@ -22,6 +22,9 @@ func findCodes(
 
 	byFolder = map[string]map[string]bool{}
 	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
+		if path == "decider" { // its scenarios are about an invented aggregate
+			return fs.SkipDir
+		}
 		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") != inTests {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nuid"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -13,10 +13,10 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/internal/testkit/testport"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/testkit/testport"
 )
 
 // cluster consists of three nats-servers with the configuration that the bus writes, each with the lines that an

@@ -14,7 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/storage/natsfiles"
 )
 
 // responseHeaders are the headers that the server adds to a stored message when it returns it.

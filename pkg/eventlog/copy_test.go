@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/storage/natsfiles"
 )
 
 // The test truncates the log at every byte, as if the copy had begun there. A copy must always end after a whole

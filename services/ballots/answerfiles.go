@@ -12,12 +12,12 @@ import (
 	"syscall"
 	"time"
 
-	"tavolo/internal/storage/atomicfile"
-	"tavolo/internal/storage/failedwrites"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/erase"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/atomicfile"
+	"tavolo/pkg/storage/failedwrites"
+	"tavolo/pkg/storage/shred"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 )
 
@@ -176,7 +176,7 @@ func (a *answerFiles) remove(file answerFile) error {
 	temporary := a.path(answerFile{file.aggregateRef, "." + file.name})
 	err := os.Rename(a.path(file), temporary)
 	if err == nil {
-		err = erase.Remove(temporary)
+		err = shred.Remove(temporary)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("ballots: erase answer file: %w", err)
@@ -190,7 +190,7 @@ func (a *answerFiles) removeAll(ref aggregateRef) error {
 	for _, file := range files {
 		err = errors.Join(err, a.remove(file))
 	}
-	if err = errors.Join(err, erase.RemoveAll(a.folder(ref))); err != nil {
+	if err = errors.Join(err, shred.RemoveAll(a.folder(ref))); err != nil {
 		return fmt.Errorf("ballots: erase answer files: %w", err)
 	}
 

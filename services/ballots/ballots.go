@@ -30,15 +30,15 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/transport/call/announce"
-	"tavolo/internal/transport/call/ballotcall"
-	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/call/ledgercall"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/privacy/vault"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -71,7 +71,7 @@ type Options struct {
 	// KEK is the key-encryption key for the vote keys and for the files in AnswersDir.
 	KEK *vault.KEK
 	// Erased is the list of erasures, from which a restore learns that a questionnaire has ended. It may be nil.
-	Erased *erased.Writer
+	Erased *erasurelist.Writer
 	// IsTestCopy cancels each questionnaire whose key is lost, because the original will have its result.
 	IsTestCopy bool
 	// Clock returns the current time. Nil means the system clock.
@@ -92,7 +92,7 @@ type Service struct {
 	stream               *ballotStream
 	aggregates           *aggregateCache
 	answers              answerFiles
-	erased               *erased.Writer
+	erased               *erasurelist.Writer
 	isTestCopy           bool
 	clock                func() time.Time
 	logger               *slog.Logger

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -19,9 +19,9 @@ import (
 	//lint:ignore SA1019 RFC 9474 has no standard successor, and a key signs for only one vote
 	"github.com/cloudflare/circl/blindsign/blindrsa"
 
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlq"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

@@ -5,8 +5,8 @@ import (
 	"crypto/sha256"
 	"testing"
 
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/ballotcall"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/backup"
-	"tavolo/pkg/faults"
-	"tavolo/pkg/sqlite"
-	"tavolo/pkg/vault"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/testkit/diskfaults"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/ballots"
 )
@@ -60,7 +60,7 @@ func TestNoRemainingKeyDecryptsABallot(t *testing.T) {
 // key of the next vote.
 func TestClosedVotesKeyIsErasedFromDisk(t *testing.T) {
 	t.Parallel()
-	disk := faults.Mounted(t, 64)
+	disk := diskfaults.Mounted(t, 64)
 	s := must(newServer(disk.Dir, serverOptions{}))(t)
 	defer s.close()
 	noError(t, s.openMeeting())
@@ -121,10 +121,10 @@ func countOpened(keys []vault.Key, sealedBallots map[string][]byte) (count int) 
 
 func backUpAndRestore(t *testing.T, s *testServer, withVoteKeys bool) string {
 	t.Helper()
-	store := must(backup.Make(filepath.Join(t.TempDir(), "backup")))(t)
+	store := must(backupstore.Make(filepath.Join(t.TempDir(), "backup")))(t)
 	defer store.Close()
 
-	list := backup.List{Name: backup.Name(time.Now())}
+	list := backupstore.List{Name: backupstore.Name(time.Now())}
 	noError(t, filepath.WalkDir(s.dir, func(path string, entry fs.DirEntry, err error) error {
 		if path == s.keysDir() && !withVoteKeys {
 			return fs.SkipDir

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"log/slog"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlq"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/testkit/longrun"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/ballots"
 )
@@ -44,7 +44,7 @@ func killAtSteps(t *testing.T, plan killPlan) {
 	}
 
 	for i := 0; plan.steps == nil || i < len(plan.steps); i++ {
-		if slices.Contains(plan.repeats, i+1) && !everycheck.Enabled() {
+		if slices.Contains(plan.repeats, i+1) && !longrun.Enabled() {
 			continue
 		}
 

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"strconv"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/sealing"
+	"tavolo/pkg/privacy/sealing"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	"tavolo/internal/storage/erased"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/sealing"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/privacy/sealing"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
@@ -48,7 +48,7 @@ func (s *Service) reconcileAnswers(ctx context.Context, ref aggregateRef) error 
 }
 
 func (s *Service) listAsEnded(ref aggregateRef) error {
-	if err := s.erased.Add(erased.Withdrawal(erased.Answers, ref.workspace, ref.ID)); err != nil {
+	if err := s.erased.Add(erasurelist.Withdrawal(erasurelist.Answers, ref.workspace, ref.ID)); err != nil {
 		return fmt.Errorf("ballots: list the answers to a questionnaire as erased: %w", err)
 	}
 	return nil

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/storage/erased"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/privacy/erasurelist"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -25,9 +25,9 @@ func startAnswered(t *testing.T, anonymity eventv1.Anonymity) *testServer {
 	return s
 }
 
-func openErasureList(t *testing.T) *erased.Writer {
+func openErasureList(t *testing.T) *erasurelist.Writer {
 	t.Helper()
-	list := must(erased.Open(erased.Options{Dir: t.TempDir()}))(t)
+	list := must(erasurelist.Open(erasurelist.Options{Dir: t.TempDir()}))(t)
 	t.Cleanup(list.Close)
 	return list
 }
@@ -86,7 +86,7 @@ func TestRestore_CancelsIfAResultMayExist(t *testing.T) {
 		"test copy":           func(_ *testing.T, _ *testServer, o *serverOptions) { o.isTestCopy = true },
 		"closing time passed": func(_ *testing.T, s *testServer, _ *serverOptions) { s.advanceClock(time.Hour) },
 		"closed since": func(t *testing.T, _ *testServer, o *serverOptions) {
-			noError(t, o.erased.Add(erased.Withdrawal(erased.Answers, "dsm", questionnaireID)))
+			noError(t, o.erased.Add(erasurelist.Withdrawal(erasurelist.Answers, "dsm", questionnaireID)))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

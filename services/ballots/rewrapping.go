@@ -6,8 +6,8 @@ import (
 	"errors"
 	"io/fs"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // Rewrap re-encrypts all stored keys with the current KEK (key-encryption key), after that key was rotated. The earlier

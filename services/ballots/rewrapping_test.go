@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/ballots"
 )

@@ -22,16 +22,16 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/transport/call/ballotcall"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/privacy/vault"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -73,7 +73,7 @@ type testServer struct {
 // serverOptions differ from one service, with kek, that allows blind votes.
 type serverOptions struct {
 	isTestCopy              bool
-	erased                  *erased.Writer
+	erased                  *erasurelist.Writer
 	secondService, blindOff bool
 	kek                     *vault.KEK
 }

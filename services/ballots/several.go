@@ -7,10 +7,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ballotcall"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

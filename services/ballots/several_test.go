@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/domain/decider/decidertest"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -10,8 +10,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/internal/storage/failedwrites/streamwrite"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/eventlog/streamwrite"
 )
 
 // The JetStream stream BOX stores the encrypted ballots of all boxes, and keeps only the last message of each subject:

@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/announce"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/announce"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"

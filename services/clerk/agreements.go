@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -31,10 +31,10 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/internal/transport/messaging"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/clock"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/eventlog/clock"
+	"tavolo/pkg/eventlog/messaging"
 )
 
 const (

@@ -18,9 +18,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -11,10 +11,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
-	"tavolo/internal/transport/messaging"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/eventlog/messaging"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

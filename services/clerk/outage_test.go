@@ -10,9 +10,9 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"tavolo/internal/testkit/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/testkit/testport"
 	"tavolo/services/clerk"
 	"tavolo/services/ledger"
 )

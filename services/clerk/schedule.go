@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // schedule says when a task runs, how long one run may take, and what is logged if it fails.

@@ -14,9 +14,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/internal/storage/failedwrites/streamwrite"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/eventlog/streamwrite"
 )
 
 // The stream TIMERS holds the state that must survive a restart of the clerk. Message schedules (NATS ADR-51) let

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/formats/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

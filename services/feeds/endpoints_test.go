@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/feedcall"
 )
 
 func TestEveryDeclaredMethodHasAHandler(t *testing.T) {

@@ -23,7 +23,7 @@
 //     beside it, and secrets are deleted when the subscription ends.
 //   - One department cannot use up the limits of another (limits.go).
 //
-// The content of entries comes from services/views, and the formats from pkg/feed. The gateway serves readers over
+// The content of entries comes from services/views, and the formats from pkg/formats/feed. The gateway serves readers over
 // HTTP and checks who may manage subscriptions.
 package feeds
 
@@ -40,12 +40,12 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/transport/call/announce"
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/internal/transport/messaging"
-	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/eventlog/messaging"
+	"tavolo/pkg/ops/outgoing"
+	"tavolo/pkg/privacy/erasurelist"
 )
 
 // pollInterval is how often the service polls the views for new entries. It polls because announcements of changes can
@@ -84,7 +84,7 @@ type Options struct {
 	// SummaryInterval is the time between two checks for summaries that are due. 0 means five minutes.
 	SummaryInterval time.Duration
 	// Erased is the list of erasures. If it is nil, a restore brings back the followers and subscriptions of its backup.
-	Erased *erased.Writer
+	Erased *erasurelist.Writer
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/formats/feed"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/feeds"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/feeds/internal/summary"
 )

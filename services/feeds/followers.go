@@ -12,15 +12,15 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/privacy/publiclist"
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/catalogue"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/publiclist"
+	"tavolo/pkg/ops/health"
+	"tavolo/pkg/ops/outgoing"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/catalogue"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
@@ -43,7 +43,7 @@ const (
 
 // followers stores the addresses that get summaries by e-mail.
 type followers struct {
-	erased *erased.Writer
+	erased *erasurelist.Writer
 	store  *store
 	nc     *nats.Conn
 	hold   outgoing.Hold
@@ -61,7 +61,7 @@ type followers struct {
 	requestsByNetwork map[string]int
 }
 
-func newFollowers(store *store, list *erased.Writer, nc *nats.Conn, hold outgoing.Hold, clock func() time.Time) *followers {
+func newFollowers(store *store, list *erasurelist.Writer, nc *nats.Conn, hold outgoing.Hold, clock func() time.Time) *followers {
 	return &followers{store: store, erased: list, nc: nc, hold: hold, clock: clock, wake: make(chan struct{}, 1)}
 }
 
@@ -87,7 +87,7 @@ func (f *followers) add(ctx context.Context, request *feedv1.FollowRequest) (*fe
 	}
 	signal(f.wake)
 
-	delivery := upkeep.Mail{
+	delivery := health.Mail{
 		Sent: mailServer.SentAt.AsTime(), Failed: mailServer.FailedAt.AsTime(), UnknownRecipients: int(mailServer.UnknownRecipients),
 	}
 	return &feedv1.FollowResponse{MailDelayed: delivery.IsDown() || f.hold.Err() != nil}, nil

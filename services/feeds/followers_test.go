@@ -15,9 +15,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/bus/call/peoplecall"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )

@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -89,10 +89,10 @@ func (f *followers) delete(ctx context.Context, rows ...followerRow) error {
 		return nil
 	}
 
-	var entries []erased.Entry
+	var entries []erasurelist.Entry
 	for _, row := range rows {
 		if row.confirmed {
-			entries = append(entries, erased.Withdrawal(erased.Follower, row.id))
+			entries = append(entries, erasurelist.Withdrawal(erasurelist.Follower, row.id))
 		}
 	}
 	if err := f.erased.Add(entries...); err != nil {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/outside"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/ops/safehttp"
 )
 
 func TestIsPublic(t *testing.T) {
@@ -22,7 +22,7 @@ func TestIsPublic(t *testing.T) {
 		"::ffff:127.0.0.1": false, "::ffff:10.0.0.1": false, "::127.0.0.1": false, "64:ff9b::7f00:1": false, "64:ff9b::a9fe:a9fe": false, "2002:7f00:1::": false, "2002:c0a8:101::": false,
 		"2001:db8::1": false, "2001::1": false, "ff02::1": false, "240.0.0.1": false, "192.0.2.1": false,
 	} {
-		if got := outside.IsPublic(netip.MustParseAddr(address)); got != want {
+		if got := safehttp.IsPublic(netip.MustParseAddr(address)); got != want {
 			t.Errorf("IsPublic(%s) = %v, want %v", address, got, want)
 		}
 	}
@@ -86,7 +86,7 @@ func TestClientRefusesNamesThatResolveToLoopback(t *testing.T) {
 	_ = response.Body.Close()
 	// only checked, never dialled: a faulty guard must not contact anyone
 	for _, private := range []string{"10.0.0.1:80", "169.254.169.254:80", "[fe80::1%eth0]:80"} {
-		if outside.IsPermitted(private, true) {
+		if safehttp.IsPermitted(private, true) {
 			t.Errorf("Reaches(%s) with loopback allowed = true, want false", private)
 		}
 	}
@@ -122,7 +122,7 @@ func TestClientReachesOnlyNamedInternalReceivers(t *testing.T) {
 	}
 
 	_ = response.Body.Close()
-	if outside.IsPermitted(other, false, named) || outside.IsPermitted("10.0.0.1:80", false, named) {
+	if safehttp.IsPermitted(other, false, named) || safehttp.IsPermitted("10.0.0.1:80", false, named) {
 		t.Error("Reaches = true for an internal address that is not named, want false")
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/storage/sqlite"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

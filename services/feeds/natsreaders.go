@@ -11,10 +11,10 @@ import (
 	"github.com/nats-io/nats.go"
 	"golang.org/x/time/rate"
 
-	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/feed"
 )
 
 // Readers on NATS connect with the token of their subscription (bus.OpenDoor). They may only publish requests and

@@ -12,9 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/formats/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/feeds"
 )

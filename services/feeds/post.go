@@ -17,11 +17,11 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/messaging"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/feed"
-	"tavolo/pkg/outside"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/eventlog/messaging"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/ops/safehttp"
+	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -206,7 +206,7 @@ func (s *Service) post(ctx context.Context, webhook webhookTarget, messageID str
 		return response{}, err
 	}
 
-	const timeout, maxBodyBytes = outside.Within, outside.AnswerMost // the limits for all outgoing requests
+	const timeout, maxBodyBytes = safehttp.Within, safehttp.AnswerMost // the limits for all outgoing requests
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"database/sql"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

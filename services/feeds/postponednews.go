@@ -4,7 +4,7 @@ import (
 	"context"
 	"maps"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )

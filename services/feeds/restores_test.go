@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/internal/transport/outgoing"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/ops/outgoing"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

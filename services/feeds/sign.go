@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // Messages are signed according to Standard Webhooks, in three schemes:

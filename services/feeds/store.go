@@ -18,12 +18,12 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/atomicfile"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/erase"
-	"tavolo/pkg/sqlite"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/atomicfile"
+	"tavolo/pkg/storage/shred"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -92,7 +92,7 @@ func openStore(dir string) (*store, error) {
 // eraseTokenWatch erases the database in which versions up to 1.8.0 kept hashes of the subscribers' networks.
 func eraseTokenWatch(dir string) error {
 	for _, suffix := range []string{"", "-wal", "-shm", "-journal"} {
-		err := erase.Remove(filepath.Join(dir, "notices.db"+suffix))
+		err := shred.Remove(filepath.Join(dir, "notices.db"+suffix))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return wrap("erase notices.db", err)
 		}

@@ -11,10 +11,10 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/usertext"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -46,10 +46,10 @@ type tokenUses struct {
 // feeds/scope-malformed, feeds/subscriptions-too-many, feeds/days-and-until-revoked.
 func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeRequest) (*feedv1.Subscription, error) {
 	lifetimeDays := cmp.Or(request.Days, defaultLifetimeDays)
-	label := typed.Line(request.Label)
+	label := usertext.Line(request.Label)
 	scopeItems := len(request.Scope.GetPlaces())
 
-	excessCharacters := typed.Excess(label, maxLabelLength)
+	excessCharacters := usertext.Excess(label, maxLabelLength)
 	switch {
 	case len(request.Token) != hashBytes:
 		return nil, decider.Refuse("query/unreadable")
@@ -181,7 +181,7 @@ func (s *Service) scanSubscription(row *sql.Rows, subscription *feedv1.Subscript
 		subscription.ExpiresAt = nil
 	}
 
-	subscription.Label = typed.Line(s.store.unsealOrEmpty(subscription.Id, "label", sealedLabel))
+	subscription.Label = usertext.Line(s.store.unsealOrEmpty(subscription.Id, "label", sealedLabel))
 	subscription.Scope = &feedv1.FeedScope{}
 	return proto.Unmarshal(encodedScope, subscription.Scope)
 }
@@ -202,7 +202,7 @@ func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionReques
 
 	exists, err := s.store.query(ctx, `SELECT 1 FROM subscription WHERE id = ?`, request.Id).Exists()
 	if exists {
-		err = s.options.Erased.Add(erased.Withdrawal(erased.Subscription, request.Id))
+		err = s.options.Erased.Add(erasurelist.Withdrawal(erasurelist.Subscription, request.Id))
 	}
 	if err != nil {
 		return nil, wrap("list revoked subscription", err)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 )
 
 func TestFlushUses_CountsOnceAfterAFailedWrite(t *testing.T) {

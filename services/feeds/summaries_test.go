@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/transport/call/feedcall"
+	"tavolo/pkg/bus/call/feedcall"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/feeds/internal/summary"
 )

@@ -11,10 +11,10 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -176,7 +176,7 @@ func (s *Service) deleteWebhook(ctx context.Context, request *feedv1.WebhookActR
 		return nil, err
 	}
 
-	if err := s.options.Erased.Add(erased.Withdrawal(erased.Webhook, request.Webhook)); err != nil {
+	if err := s.options.Erased.Add(erasurelist.Withdrawal(erasurelist.Webhook, request.Webhook)); err != nil {
 		return nil, wrap("list deleted webhook", err)
 	}
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error { return deleteWebhookRows(tx, request.Webhook) })

@@ -3,8 +3,8 @@ package feeds
 import (
 	"context"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // repeatWithdrawals ends again the subscriptions, webhooks and followers that the list of erasures has, because a
@@ -15,12 +15,12 @@ func (s *Service) repeatWithdrawals(ctx context.Context) error {
 	}
 
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
-		for _, entry := range s.options.Erased.Latest(erased.Subscription) {
+		for _, entry := range s.options.Erased.Latest(erasurelist.Subscription) {
 			if _, err := s.endSubscription(tx, entry.IDs[0]); err != nil {
 				return err
 			}
 		}
-		for _, entry := range s.options.Erased.Latest(erased.Webhook) {
+		for _, entry := range s.options.Erased.Latest(erasurelist.Webhook) {
 			if err := deleteWebhookRows(tx, entry.IDs[0]); err != nil {
 				return err
 			}
@@ -32,7 +32,7 @@ func (s *Service) repeatWithdrawals(ctx context.Context) error {
 	}
 
 	var restored []followerRow
-	for _, entry := range s.options.Erased.Latest(erased.Follower) {
+	for _, entry := range s.options.Erased.Latest(erasurelist.Follower) {
 		rows, err := s.followers.readWithDamaged(ctx, `id = ?`, entry.IDs[0])
 		if err != nil {
 			return err

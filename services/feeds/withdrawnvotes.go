@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/transport/call/feedcall"
+	"tavolo/pkg/bus/call/feedcall"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/feeds"
 )

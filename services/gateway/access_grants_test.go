@@ -9,12 +9,12 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // A grant applies only to the initiative or workspace for which it was given.

@@ -6,12 +6,12 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // A temporary leader leads only that session, and can change nothing that outlasts it.

@@ -3,9 +3,9 @@ package gateway_test
 import (
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/peoplecall"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/peoplecall"
+	. "tavolo/tests/gatewaytest"
 )
 
 func TestAccessLog_ListsAnAdministratorWhoUsesTheAPI(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/pages"
-	"tavolo/services/gateway/web"
+	"tavolo/web/client"
+	"tavolo/web/pages"
 )
 
 var update = flag.Bool("update", false, "write the list of routes anew")
@@ -21,7 +21,7 @@ func TestBrowserTestsKnowEveryRoute(t *testing.T) {
 	t.Parallel()
 
 	var patterns []string
-	for pattern := range web.Screens {
+	for pattern := range client.Screens {
 		patterns = append(patterns, strings.Replace(pattern, "/s/{id}", "/s/{session}", 1))
 	}
 	for _, route := range pages.Routes(true) {

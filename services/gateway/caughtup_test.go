@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/services/gateway/rpc"
+	. "tavolo/tests/gatewaytest"
 )
 
 func TestNoChangeAsksViewsThatLag(t *testing.T) {

@@ -10,13 +10,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
-	"tavolo/services/gateway/web"
+	. "tavolo/tests/gatewaytest"
+	"tavolo/web/client"
 )
 
 func TestClientIsServedWithoutThePeopleService(t *testing.T) {
@@ -38,7 +38,7 @@ func startWithEchoingClient(t *testing.T) *Server {
 	return StartWith(t, gateway.Options{Web: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		encoder := json.NewEncoder(w)
 		encoder.SetEscapeHTML(false)
-		_ = encoder.Encode(web.EmbeddedIn(r).Responses)
+		_ = encoder.Encode(client.EmbeddedIn(r).Responses)
 	})})
 }
 

@@ -15,15 +15,15 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/draft"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/formats/minutesdraft"
+	"tavolo/pkg/formats/minutesfile"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/rpc"
+	. "tavolo/tests/gatewaytest"
 )
 
 func TestBodySizeIsLimited(t *testing.T) {
@@ -65,14 +65,14 @@ func TestBodySizeIsLimited(t *testing.T) {
 		WantRefusal(http.StatusRequestEntityTooLarge, "gateway/too-large")
 	server.WantCommands(1)
 
-	file := base64.StdEncoding.EncodeToString(make([]byte, minutes.MaxBytes))
+	file := base64.StdEncoding.EncodeToString(make([]byte, minutesfile.MaxBytes))
 	server.Post(apipath.MinutesServiceImportMinutes, `{"name":"a","file":"`+file+`"}`).WantOK()
-	if importedBytes != minutes.MaxBytes {
-		t.Errorf("imported %d bytes, want %d", importedBytes, minutes.MaxBytes)
+	if importedBytes != minutesfile.MaxBytes {
+		t.Errorf("imported %d bytes, want %d", importedBytes, minutesfile.MaxBytes)
 	}
 	for procedure, limit := range map[string]int{
-		apipath.MinutesServiceImportMinutes: minutes.MaxBytes, apipath.MinutesServiceReadDocument: draft.MaxBytes,
-		apipath.MinutesServicePreviewMinutes: minutes.MaxBytes,
+		apipath.MinutesServiceImportMinutes: minutesfile.MaxBytes, apipath.MinutesServiceReadDocument: minutesdraft.MaxBytes,
+		apipath.MinutesServicePreviewMinutes: minutesfile.MaxBytes,
 	} {
 		server.Post(procedure, compressed.String(), "Content-Encoding", "gzip").
 			WantRefusal(http.StatusRequestEntityTooLarge, "gateway/file-too-large").WantBody(fmt.Sprint("most=", limit>>20))

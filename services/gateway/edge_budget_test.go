@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
-	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/rpc"
+	. "tavolo/tests/gatewaytest"
 )
 
 // No body follows these headers, so a gateway that read it would not respond.

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // noRefill is a rate that refills no token during a test.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // Behind a trusted proxy each client has its own rate limit, which a forged X-Forwarded-For cannot escape.

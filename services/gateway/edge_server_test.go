@@ -11,11 +11,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/ledgercall"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // misspeltProcedure has the form of a procedure of the API.

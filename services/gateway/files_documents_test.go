@@ -16,15 +16,15 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/documents"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/attachments"
+	. "tavolo/tests/gatewaytest"
 )
 
 const (
@@ -52,7 +52,7 @@ type documentServer struct {
 
 func startWithDocuments(t *testing.T) *documentServer {
 	server := &documentServer{dir: filepath.Join(t.TempDir(), "files"), withdrawn: map[uint32]bool{}}
-	server.Server = StartWith(t, gateway.Options{Documents: documents.Open(server.dir, nil)})
+	server.Server = StartWith(t, gateway.Options{Documents: attachments.Open(server.dir, nil)})
 
 	sequences := map[string]uint64{}
 	server.LedgerResponse = func(batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
@@ -261,7 +261,7 @@ func TestStartDeletesFilesOfWithdrawnDocuments(t *testing.T) {
 	t.Parallel()
 
 	dir := filepath.Join(t.TempDir(), "files")
-	store := documents.Open(dir, nil)
+	store := attachments.Open(dir, nil)
 	withdrawn, _, firstErr := store.Put("dsm", "orari:s", []byte("x"))
 	unknown, _, secondErr := store.Put("dsm", "orari:s", []byte("y"))
 	if err := errors.Join(firstErr, secondErr); err != nil {

@@ -15,16 +15,16 @@ import (
 	"github.com/xuri/excelize/v2"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/releases"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/privacy/publishedcounts"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
-	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/reply"
+	. "tavolo/tests/gatewaytest"
 )
 
 const exportPath, openDataPath = "/v1/workspaces/dsm/export/", "/open-data/dsm/download"
@@ -312,11 +312,11 @@ func TestExports_OnlyOperatorAddsToTheList(t *testing.T) {
 	server := StartForReports(t)
 	const seven = `{"tables":[{"name":"a","columns":["people"],"counts":[7]}]}`
 
-	server.Post(releases.Path, seven, Anonymous...).WantCode("gateway/not-permitted")
-	server.Post(releases.Path, seven, server.SignIn("eva", Member(Read, "", ""))...).WantCode("gateway/not-permitted")
-	server.Post(releases.Path, "seven").WantCode("gateway/unreadable")
-	server.Post(releases.Path, seven).WantOK()
-	server.Post(releases.Path, strings.Replace(seven, "7", "8", 1)).WantCode("disclosure/difference")
+	server.Post(publishedcounts.Path, seven, Anonymous...).WantCode("gateway/not-permitted")
+	server.Post(publishedcounts.Path, seven, server.SignIn("eva", Member(Read, "", ""))...).WantCode("gateway/not-permitted")
+	server.Post(publishedcounts.Path, "seven").WantCode("gateway/unreadable")
+	server.Post(publishedcounts.Path, seven).WantOK()
+	server.Post(publishedcounts.Path, strings.Replace(seven, "7", "8", 1)).WantCode("disclosure/difference")
 }
 
 // Requests for files must not block other requests, and anonymous ones must not block evaluators.

@@ -5,7 +5,7 @@
 // GET  /v1/live                              a WebSocket with documents as they change (live/messages.go)
 // POST /v1/ballot-box                        ballots of a blind vote, without a cookie (rpc/ballotbox.go)
 // GET  /v1/feeds/…                           decisions of public initiatives, for associations (files/feeds.go)
-// GET  /openapi.json /asyncapi.json /docs    the API reference, generated from the descriptors (pkg/apidoc)
+// GET  /openapi.json /asyncapi.json /docs    the API reference, generated from the descriptors (services/gateway/apidoc)
 // GET  /contract.binpb                       those descriptors, for code generators
 // GET  /livez /readyz /version               for the operator; /status and /metrics need a permission (upkeep.go)
 // GET  /w/…/page /ballot /minutes /change …  pages without JavaScript, passed in Options.Pages
@@ -39,12 +39,12 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/pkg/documents"
-	"tavolo/pkg/history"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/eventlog/logproof"
+	"tavolo/pkg/ops/health"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/attachments"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/live"
@@ -88,16 +88,16 @@ type Options struct {
 	// Checkpoint returns the signed size and root hash of a workspace's event log, wrapped in a history.Standing. since
 	// is an earlier size of the log. If it is not 0, the result also proves that the log has only grown from there. If
 	// Checkpoint is nil, checkpoints are not available.
-	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)
+	Checkpoint func(ctx context.Context, workspace string, since uint64) (*logproof.Standing, error)
 	// WriteCommitHashes writes the hashes of all commits of a workspace, for verifying a checkpoint. If it is nil, the
 	// hashes cannot be downloaded.
 	WriteCommitHashes func(ctx context.Context, workspace string, w io.Writer) error
 	// SigningKey signs a department's figures for a region. If it is nil, they cannot be downloaded.
-	SigningKey *history.Key
+	SigningKey *logproof.Key
 	// Warn returns a non-fatal problem for /readyz to report, such as a disk that is filling up. It may be nil.
 	Warn func() error
 	// Health returns the server's health for /status and /metrics. If it is nil, both respond with 404.
-	Health func() upkeep.State
+	Health func() health.State
 	// Probe repeats the slow checks whose results Health reports. `tavolo doctor` asks for that. It may be nil.
 	Probe func(context.Context)
 	// ReachesMajority reports whether this machine reaches most servers of its cluster, and the views if they run.
@@ -118,7 +118,7 @@ type Options struct {
 	// Limits overrides DefaultLimits if it is not nil. Tests use it to set limits that are easy to reach.
 	Limits *Limits
 	// Documents stores the pictures and PDFs of sessions. If nil, none can be added.
-	Documents *documents.Store
+	Documents *attachments.Store
 	// Web serves the web client on every path outside the API. If it is nil, those paths respond with 404.
 	Web http.Handler
 	// Pages are the pages without JavaScript. Without them, the gateway serves only the API, the files and Web.
@@ -163,7 +163,7 @@ type Gateway struct {
 	site     *site.Site
 	files    *files.Files
 	routes   router
-	requests *upkeep.Requests
+	requests *health.Requests
 	server   *http.Server
 	listener net.Listener
 	serving  sync.WaitGroup
@@ -233,7 +233,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 		return err
 	}
 
-	g.requests = upkeep.NewRequests()
+	g.requests = health.NewRequests()
 	g.replies = &reply.Replies{Sentence: options.Sentence, Logger: options.Logger}
 	g.guard = &access.Guard{
 		Conn: options.Conn, Logger: options.Logger, Replies: g.replies, OperatorToken: options.OperatorToken,

@@ -22,11 +22,11 @@ import (
 	"connectrpc.com/connect"
 	"go.uber.org/goleak"
 
-	"tavolo/pkg/apidoc"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
-	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
+	"tavolo/services/gateway/apidoc"
+	. "tavolo/tests/gatewaytest"
+	_ "tavolo/tests/gatewaytest/withpages"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -7,7 +7,7 @@ import (
 	"net"
 	"net/url"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/access"
 )
 

@@ -7,15 +7,15 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/ops/health"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 func startObserved(t *testing.T, logsRequests bool) *Server {
-	health := func() upkeep.State { return upkeep.State{} }
+	health := func() health.State { return health.State{} }
 	return StartWith(t, gateway.Options{LogRequests: logsRequests, MetricsToken: "metrics", Health: health})
 }
 

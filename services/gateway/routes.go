@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"tavolo/internal/privacy/audience"
+	"tavolo/pkg/privacy/audience"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site"

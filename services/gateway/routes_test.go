@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/services/gateway/internal/gatewaytest"
-	"tavolo/services/gateway/site/pages"
+	. "tavolo/tests/gatewaytest"
+	"tavolo/web/pages"
 )
 
 // matchesFiles reports whether a route is one of the files that a documented path stands for.
@@ -49,7 +49,7 @@ func TestOpenAPI_HasEveryAddressForPrograms(t *testing.T) {
 			isDocumented = isDocumented || covers && operations[strings.ToLower(method)] != nil
 		}
 		if !isDocumented {
-			t.Errorf("OpenAPI lacks %s; add it to pkg/apidoc/addresses.json", pattern)
+			t.Errorf("OpenAPI lacks %s; add it to services/gateway/apidoc/addresses.json", pattern)
 		}
 	}
 }

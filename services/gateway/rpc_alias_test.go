@@ -11,9 +11,9 @@ import (
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // TestHTTPScripts runs testdata/addresses.http, which describes its format, against views that echo their queries.

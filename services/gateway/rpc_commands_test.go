@@ -11,16 +11,16 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/ballotcall"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 const (

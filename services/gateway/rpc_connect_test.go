@@ -14,14 +14,14 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/rpc"
+	. "tavolo/tests/gatewaytest"
 )
 
 // TestEveryMethodReachesItsService calls every RPC of the API in binary.

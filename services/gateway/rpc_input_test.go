@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
+	. "tavolo/tests/gatewaytest"
 )
 
 func TestRefusalsOfCallsAndAddressesNameTheField(t *testing.T) {

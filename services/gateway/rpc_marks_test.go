@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
+	. "tavolo/tests/gatewaytest"
 )
 
 func TestWithoutViewsAVoteOpensAndCorrectionsWait(t *testing.T) {

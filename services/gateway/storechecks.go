@@ -4,12 +4,12 @@ import (
 	"errors"
 	"slices"
 
-	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/projection"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/ops/health"
+	"tavolo/pkg/storage/failedwrites"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -18,17 +18,17 @@ var feedsDamageCodes = []string{"feeds/key-damaged", "feeds/key-missing", "upkee
 
 // failingStores returns a failed check for each service that cannot write, for each view that has stopped, and for
 // damage in the feeds.
-func (r *rollCall) failingStores() (problems []upkeep.Matter) {
+func (r *rollCall) failingStores() (problems []health.Matter) {
 	for _, failure := range r.failedWrites {
-		problems = append(problems, upkeep.Matter{Of: "disk", Todo: true, Says: failure})
+		problems = append(problems, health.Matter{Of: "disk", Todo: true, Says: failure})
 	}
 	for _, view := range r.progress.GetStandings() {
 		if view.ErrorCode() != "" {
-			problems = append(problems, upkeep.Matter{Of: "views", Todo: true, Says: explainStoppedView(view)})
+			problems = append(problems, health.Matter{Of: "views", Todo: true, Says: explainStoppedView(view)})
 		}
 	}
 	if damage, ok := errors.AsType[*decider.Refusal](r.feedsDamage); ok && slices.Contains(feedsDamageCodes, damage.Code) {
-		problems = append(problems, upkeep.Matter{Of: "disk", Todo: true, Says: damage})
+		problems = append(problems, health.Matter{Of: "disk", Todo: true, Says: damage})
 	}
 	return problems
 }

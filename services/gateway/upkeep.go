@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/ops/health"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
@@ -19,7 +19,7 @@ import (
 // metricsHandler returns the handler of /metrics, which serves Prometheus metrics to requests with the metrics token.
 // Requests from the local machine need the token too, because behind a proxy all requests come from there.
 func (g *Gateway) metricsHandler() reply.Handler {
-	prometheusHandler := g.requests.Metrics(func() upkeep.State { return g.Health(context.Background()) })
+	prometheusHandler := g.requests.Metrics(func() health.State { return g.Health(context.Background()) })
 	return func(w http.ResponseWriter, r *http.Request) error {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		switch {
@@ -34,7 +34,7 @@ func (g *Gateway) metricsHandler() reply.Handler {
 	}
 }
 
-func (g *Gateway) healthForAdmin(r *http.Request) (zero upkeep.State, err error) {
+func (g *Gateway) healthForAdmin(r *http.Request) (zero health.State, err error) {
 	caller := access.CallerFrom(r.Context())
 	switch {
 	case g.options.Health == nil:
@@ -53,12 +53,12 @@ func (g *Gateway) healthForAdmin(r *http.Request) (zero upkeep.State, err error)
 
 // Health returns the server's health. It takes the report from Options.Health, and adds the WebSocket usage, how far
 // the read models (views) lag behind the event log, which stores fail, and which services answer.
-func (g *Gateway) Health(ctx context.Context) upkeep.State {
+func (g *Gateway) Health(ctx context.Context) health.State {
 	report := g.options.Health()
 	report.Pages = g.hub.Usage()
 
 	roll := g.callRoll(ctx, bus.Ledger, bus.Views, bus.People, bus.Ballots, bus.Clerk, bus.Feeds)
-	report.Services = &upkeep.Services{Silent: roll.silent}
+	report.Services = &health.Services{Silent: roll.silent}
 	if err := roll.stopsMeetings(); err != nil {
 		report.Refused = g.replies.RefusalFor(ctx, err)
 	}
@@ -75,7 +75,7 @@ func (g *Gateway) Health(ctx context.Context) upkeep.State {
 	if report.Findings != nil {
 		findings = append(findings, report.Findings.Matters...)
 	}
-	report.Findings = &upkeep.Findings{Matters: findings}
+	report.Findings = &health.Findings{Matters: findings}
 
 	report.Mail = addMailOfPeopleService(report.Mail, roll.mail)
 	return report
@@ -83,7 +83,7 @@ func (g *Gateway) Health(ctx context.Context) upkeep.State {
 
 // addMailOfPeopleService completes the status of e-mail. The people service may run on another machine, and then this
 // process knows only of its own alerts.
-func addMailOfPeopleService(own upkeep.Mail, other *peoplev1.MailAvailableResponse) upkeep.Mail {
+func addMailOfPeopleService(own health.Mail, other *peoplev1.MailAvailableResponse) health.Mail {
 	if !other.GetAvailable() {
 		return own
 	}
@@ -94,7 +94,7 @@ func addMailOfPeopleService(own upkeep.Mail, other *peoplev1.MailAvailableRespon
 		}
 		return own
 	}
-	return upkeep.Mail{
+	return health.Mail{
 		Set: true, Sent: latest(own.Sent, other.SentAt), Failed: latest(own.Failed, other.FailedAt),
 		Answer: max(own.Answer, other.RejectionCodes), UnknownRecipients: int(other.UnknownRecipients),
 		RefusedRecipients: int(other.RefusedRecipients), RecipientAnswers: other.RecipientCodes,

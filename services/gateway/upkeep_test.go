@@ -7,18 +7,18 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/ballotcall"
-	"tavolo/internal/transport/call/clerkcall"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/call/clerkcall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/ops/health"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 func setProgress(server *Server, progress *apiv1.Standing) {
@@ -105,7 +105,7 @@ func TestReadyzReportsWarningsWhileHealthy(t *testing.T) {
 func TestStatusReportsMailOfAnotherMachine(t *testing.T) {
 	t.Parallel()
 
-	server := StartWith(t, gateway.Options{Health: func() upkeep.State { return upkeep.State{At: testclock.Now()} }})
+	server := StartWith(t, gateway.Options{Health: func() health.State { return health.State{At: testclock.Now()} }})
 	setProgress(server, clockBehind)
 	Return(server, peoplecall.MailAvailable,
 		&peoplev1.MailAvailableResponse{Available: true, FailedAt: timestamppb.New(testclock.Now()), RejectionCodes: "554 5.7.1"})
@@ -120,7 +120,7 @@ func TestOnlyServerAdministratorsReadTheStatus(t *testing.T) {
 
 	const token = "a-token-that-reads-figures"
 	server := StartWith(t, gateway.Options{
-		MetricsToken: token, Health: func() upkeep.State { return upkeep.State{At: testclock.Now()} },
+		MetricsToken: token, Health: func() health.State { return health.State{At: testclock.Now()} },
 	})
 	setProgress(server, clockBehind)
 

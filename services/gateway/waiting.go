@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 

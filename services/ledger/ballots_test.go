@@ -5,9 +5,9 @@ import (
 	"sync"
 	"testing"
 
-	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/domain/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 

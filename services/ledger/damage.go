@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/storage/failedwrites"
 )
 
 // The NATS server skips a commit whose checksum is wrong, and tells no client. If that was the workspace's own commit,

@@ -20,8 +20,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/ledgercall"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

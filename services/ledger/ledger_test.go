@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/ledger"

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"

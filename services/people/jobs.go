@@ -6,10 +6,10 @@ import (
 	"log/slog"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/ops/outgoing"
 	"tavolo/services/people/internal/notify"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 func TestJobWaitsQuietlyForStartingServices(t *testing.T) {

@@ -3,7 +3,7 @@ package people
 import (
 	"context"
 
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/keys"
 )

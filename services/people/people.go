@@ -44,11 +44,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/releases"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/ops/outgoing"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/privacy/publishedcounts"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/accounts"
 	"tavolo/services/people/internal/drafts"
@@ -81,7 +81,7 @@ type Options struct {
 	// is missing.
 	Dir string
 	// Releases is the list of published counts of people. Stop does not close it.
-	Releases *releases.Store
+	Releases *publishedcounts.Store
 	// ErasureListCopy is the path of a further copy of the list of erasures, or empty.
 	ErasureListCopy string
 	// KeysBackupDir returns the folder for the second copy of that list, or "" while there is none. It may be nil.
@@ -154,14 +154,14 @@ func Start(options Options) (_ *Service, err error) {
 	return service, nil
 }
 
-func openErasureList(o Options) (*erased.Writer, error) {
-	return erased.Open(erased.Options{
+func openErasureList(o Options) (*erasurelist.Writer, error) {
+	return erasurelist.Open(erasurelist.Options{
 		Dir: o.Dir, Copy: o.ErasureListCopy, BackupDir: o.KeysBackupDir, OnlyReadCopies: bool(o.Hold), Logger: o.Logger,
 	})
 }
 
 // Erased returns the list of erasures, which the other services of this process share.
-func (s *Service) Erased() *erased.Writer { return s.keys.Erased }
+func (s *Service) Erased() *erasurelist.Writer { return s.keys.Erased }
 
 func (s *Service) closeKeys() error {
 	s.Erased().Close()

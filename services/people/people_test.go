@@ -6,8 +6,8 @@ import (
 
 	"github.com/nats-io/nats.go/micro"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
 	. "tavolo/services/people/internal/peopletest"
 )
 

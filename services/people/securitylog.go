@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
 )
 
 // securitySubjects lists the NATS subjects of the requests that are written to the application log. These are sign-ins,

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"tavolo/internal/storage/erased"
+	"tavolo/pkg/privacy/erasurelist"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/erasure"
 	"tavolo/services/people/internal/keys"
@@ -21,7 +21,7 @@ func DestroyWorkspaceKeys(ctx context.Context, dir, workspace string) error {
 
 // EraseWorkspaceAccounts deletes the rights, invitations, tokens and citations of an erased department, and the accounts
 // that have no right elsewhere. It adds those accounts to list. No service may run on dir.
-func EraseWorkspaceAccounts(ctx context.Context, dir, workspace string, list *erased.Writer) error {
+func EraseWorkspaceAccounts(ctx context.Context, dir, workspace string, list *erasurelist.Writer) error {
 	db, err := accountdb.OpenStopped(ctx, dir)
 	if err != nil {
 		return err

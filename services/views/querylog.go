@@ -4,8 +4,8 @@ import (
 	"context"
 	"log/slog"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // QueryLogMessage is the message of the debug log line for each query. The line has these attributes: "query" is the

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/projection"
+	"tavolo/pkg/eventlog/projection"
 	"tavolo/services/views/internal/projector"
 	"tavolo/services/views/internal/tables"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/history"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/eventlog/logproof"
 	. "tavolo/tests/systemtest"
 )
 
@@ -27,7 +27,7 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 	server.Propose("parcheggio", "giardino")
 
 	server.Stop()
-	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
+	last, err := logproof.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil {
 		t.Fatalf("last checkpoints = %v, %v; want some", last, err)
 	}
@@ -86,7 +86,7 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		server := launch.Start(data, "--clock-behind", "9000h")
 		server.Propose("orto")
 		server.Stop()
-		latest, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
+		latest, err := logproof.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 		if err != nil || latest.Of["dsm-esempio"].Size != signed.Size+1 || latest.Of["dsm-esempio"].At.Before(signed.At) {
 			t.Errorf("checkpoints = %+v, %v; want one commit more than %+v, and no earlier time", latest, err, signed)
 		}
@@ -115,7 +115,7 @@ func TestStart_SignsFirstCheckpointOfOldFolder(t *testing.T) {
 	)
 	launch.Start(data).Stop()
 
-	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
+	last, err := logproof.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil || last.Of["dsm-esempio"].Size == 0 || len(RestoreEntries(t, data)) > 0 {
 		t.Errorf("checkpoints = %+v, %v; restore entries = %v; want a checkpoint and no entry", last, err,
 			RestoreEntries(t, data))

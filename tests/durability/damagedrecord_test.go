@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

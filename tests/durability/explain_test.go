@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/datadir"
 	. "tavolo/tests/systemtest"
 )
 

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/faults"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/testkit/diskfaults"
+	"tavolo/pkg/testkit/longrun"
 )
 
 // The kinds of disk faults, how often the fault laboratory causes each of them, and the results. The usual tests make
@@ -56,7 +56,7 @@ var faultKinds = []faultKind{
 		random, moments := rand.New(rand.NewPCG(seed, 1)), life.acknowledgements()
 		var trials []trial
 		for i := range n {
-			cut := faults.Cut{At: moments[random.IntN(len(moments))], Keep: faults.Keep(i % 2), Seed: uint64(i)}
+			cut := diskfaults.Cut{At: moments[random.IntN(len(moments))], Keep: diskfaults.Keep(i % 2), Seed: uint64(i)}
 			if i%4 == 3 { // also at moments that do not follow an acknowledgement
 				cut.At = random.IntN(life.disk.Now() + 1)
 			}
@@ -73,7 +73,7 @@ var faultKinds = []faultKind{
 		random := rand.New(rand.NewPCG(seed, 2))
 		var trials []trial
 		for range n {
-			trials = append(trials, l.cutTrial(life, faults.Cut{At: random.IntN(life.disk.Now() + 1), Keep: faults.All}))
+			trials = append(trials, l.cutTrial(life, diskfaults.Cut{At: random.IntN(life.disk.Now() + 1), Keep: diskfaults.All}))
 		}
 		return trials, nil
 	}},
@@ -86,14 +86,14 @@ var faultKinds = []faultKind{
 		random, moments := rand.New(rand.NewPCG(seed, 3)), first.acknowledgements()
 		var trials []trial
 		for len(trials) < n {
-			cut := faults.Cut{At: moments[random.IntN(len(moments))], Keep: faults.Some, Seed: random.Uint64()}
+			cut := diskfaults.Cut{At: moments[random.IntN(len(moments))], Keep: diskfaults.Some, Seed: random.Uint64()}
 			second, err := l.recordRestart(first, cut)
 			if err != nil {
 				return nil, fmt.Errorf("%v: %w", cut, err)
 			}
 			for range min(n, 10) {
-				trials = append(trials, l.cutTrial(second, faults.Cut{
-					At: random.IntN(second.disk.Now() + 1), Keep: faults.Keep(random.IntN(3)), Seed: random.Uint64(),
+				trials = append(trials, l.cutTrial(second, diskfaults.Cut{
+					At: random.IntN(second.disk.Now() + 1), Keep: diskfaults.Keep(random.IntN(3)), Seed: random.Uint64(),
 				}))
 			}
 		}
@@ -126,7 +126,7 @@ var faultKinds = []faultKind{
 	}},
 }
 
-func (l *laboratory) cutTrial(life *life, c faults.Cut) trial {
+func (l *laboratory) cutTrial(life *life, c diskfaults.Cut) trial {
 	return trial{c.String(), func() []string { return l.checkAfterCut(life, c) }}
 }
 
@@ -137,7 +137,7 @@ func (l *laboratory) bitFlipTrial(life *life, seed uint64) trial {
 		dir := filepath.Join(l.dir, fmt.Sprint("bit-", l.folders.Add(1)))
 		defer os.RemoveAll(dir)
 
-		cut := faults.Cut{At: life.disk.Now(), Keep: faults.All, Seed: seed}
+		cut := diskfaults.Cut{At: life.disk.Now(), Keep: diskfaults.All, Seed: seed}
 		if err := errors.Join(os.Mkdir(dir, 0o700), life.disk.Leave(cut, dir, isReserve)); err != nil {
 			return []string{err.Error()}
 		}
@@ -250,7 +250,7 @@ func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 		t.Run(strings.ReplaceAll(kind.name, " ", "-"), func(t *testing.T) {
 			began, r := time.Now(), trialResults{kind: kind.name}
 			for seed := *faultsSeed; ; seed += uint64(len(faultKinds)) {
-				n := everycheck.Choose((kind.fixedTrials+2)/3, kind.fixedTrials)
+				n := longrun.Choose((kind.fixedTrials+2)/3, kind.fixedTrials)
 				if *faultsDuration > 0 {
 					n = kind.trialsPerLife
 				}
@@ -310,7 +310,7 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 		"/." + datadir.OperatorTokenFile: "token",
 	} {
 		trials.Go(func() {
-			cut := faults.Cut{
+			cut := diskfaults.Cut{
 				At: life.firstAcknowledgement(fact), Lies: func(path string) bool { return strings.Contains("/"+path, store) },
 			}
 			violations := lab.checkAfterCut(life, cut)

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/faults"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/testkit/diskfaults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -30,10 +30,10 @@ const recoveryTimeout = time.Minute
 func (l *laboratory) refusedWriteTrial(seed uint64) trial {
 	random := rand.New(rand.NewPCG(seed, 5))
 	errno := []syscall.Errno{syscall.EIO, syscall.ENOSPC}[random.IntN(2)]
-	kind := []faults.Kind{faults.Write, faults.Sync, faults.Make, faults.Rename}[min(3, random.IntN(6)/2)]
+	kind := []diskfaults.Kind{diskfaults.Write, diskfaults.Sync, diskfaults.Make, diskfaults.Rename}[min(3, random.IntN(6)/2)]
 	nth, persistent := int64(1+random.IntN(60)), random.IntN(3) == 0
 
-	if kind == faults.Make || kind == faults.Rename {
+	if kind == diskfaults.Make || kind == diskfaults.Rename {
 		nth = 1 + nth%6
 	}
 
@@ -58,7 +58,7 @@ func (l *laboratory) refusedWriteTrial(seed uint64) trial {
 		life.expectsRefusals = true
 		operations := atomic.Int64{}
 
-		disk.Refuse(func(o faults.Op) syscall.Errno {
+		disk.Refuse(func(o diskfaults.Op) syscall.Errno {
 			if o.Kind != kind || strings.HasPrefix(filepath.Base(o.Path), datadir.ReserveFile) {
 				return 0
 			}
@@ -81,7 +81,7 @@ func (l *laboratory) refusedWriteTrial(seed uint64) trial {
 		}
 
 		server.kill()
-		cut := faults.Cut{At: disk.Now(), Keep: faults.Keep(random.IntN(3)), Seed: seed}
+		cut := diskfaults.Cut{At: disk.Now(), Keep: diskfaults.Keep(random.IntN(3)), Seed: seed}
 		return append(violations, l.checkAfterCut(life, cut)...)
 	}}
 }
@@ -98,9 +98,9 @@ func TestNamesOfNewLogFilesAreSynced(t *testing.T) {
 	isSynced := map[string]bool{}
 	for _, op := range life.disk.Ops() {
 		switch {
-		case op.Kind == faults.Make && strings.Contains(op.Path, "/LOG_"+DSM+"/msgs/") && strings.HasSuffix(op.Path, ".blk"):
+		case op.Kind == diskfaults.Make && strings.Contains(op.Path, "/LOG_"+DSM+"/msgs/") && strings.HasSuffix(op.Path, ".blk"):
 			isSynced[filepath.Dir(op.Path)] = false
-		case op.Kind == faults.Sync && filepath.Base(op.Path) == "msgs":
+		case op.Kind == diskfaults.Sync && filepath.Base(op.Path) == "msgs":
 			isSynced[op.Path] = true
 		}
 	}
@@ -129,8 +129,8 @@ func TestCommitsAfterFailedSyncSurvivePowerCut(t *testing.T) {
 	life.expectsRefusals = true
 
 	var refused atomic.Bool
-	disk.Refuse(func(o faults.Op) syscall.Errno {
-		if o.Kind == faults.Sync && strings.Contains(o.Path, "LOG_"+DSM+"/msgs/") && refused.CompareAndSwap(false, true) {
+	disk.Refuse(func(o diskfaults.Op) syscall.Errno {
+		if o.Kind == diskfaults.Sync && strings.Contains(o.Path, "LOG_"+DSM+"/msgs/") && refused.CompareAndSwap(false, true) {
 			return syscall.ENOSPC
 		}
 		return 0
@@ -145,7 +145,7 @@ func TestCommitsAfterFailedSyncSurvivePowerCut(t *testing.T) {
 	life.arrive(2)
 	server.kill()
 
-	for _, violation := range lab.checkAfterCut(life, faults.Cut{At: disk.Now()}) {
+	for _, violation := range lab.checkAfterCut(life, diskfaults.Cut{At: disk.Now()}) {
 		t.Errorf("after the power cut: %s; want every acknowledged request to hold", violation)
 	}
 }

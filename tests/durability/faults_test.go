@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/faults"
-	"tavolo/pkg/history"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/eventlog/logproof"
+	"tavolo/pkg/testkit/diskfaults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -57,7 +57,7 @@ func openLaboratory(t *testing.T) *laboratory {
 	}
 
 	trial := exec.Command(l.watched, "/bin/true")
-	if _, err := faults.Run(trial, l.dir); errors.Is(err, faults.ErrNowhere) {
+	if _, err := diskfaults.Run(trial, l.dir); errors.Is(err, diskfaults.ErrNowhere) {
 		t.Skipf("no power cut can be made here: it takes Linux 5.19 or newer on amd64, and a container that allows seccomp (%v)", err)
 	} else if err = errors.Join(err, trial.Wait()); err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ type labServer struct {
 const readyTimeout = 2 * time.Minute // for a busy machine
 
 // serve starts a server. With watch, disk records every operation from the start on.
-func (l *laboratory) serve(data string, watch bool, args ...string) (server *labServer, disk *faults.Disk, err error) {
+func (l *laboratory) serve(data string, watch bool, args ...string) (server *labServer, disk *diskfaults.Disk, err error) {
 	args = append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0", "--data-in-memory"}, args...)
 	server = &labServer{cmd: exec.Command(l.program, args...), stderr: &LogBuffer{}}
 	if watch {
@@ -91,7 +91,7 @@ func (l *laboratory) serve(data string, watch bool, args ...string) (server *lab
 	}
 
 	if watch {
-		disk, err = faults.Run(server.cmd, filepath.Dir(data))
+		disk, err = diskfaults.Run(server.cmd, filepath.Dir(data))
 	} else {
 		err = server.cmd.Start()
 	}
@@ -133,7 +133,7 @@ type reopened struct {
 	sessionRefusal string
 	seatCounts     map[string]int
 	sessionCounts  map[string]int // sessions
-	historyFile    *history.Found
+	historyFile    *logproof.Found
 }
 
 // catchUpTimeout is how long the views may take to read the whole record.
@@ -196,10 +196,10 @@ func (r *reopened) seats() map[string]int {
 	return r.seatCounts
 }
 
-func (r *reopened) history() (history.Found, error) {
+func (r *reopened) history() (logproof.Found, error) {
 	if r.historyFile == nil {
 		text, _ := Get(r.operator, r.base+"/v1/workspaces/"+DSM+"/export/history.txt")
-		found, err := history.Find([]byte(text), "")
+		found, err := logproof.Find([]byte(text), "")
 		if err != nil {
 			return found, err
 		}
@@ -213,7 +213,7 @@ func (r *reopened) history() (history.Found, error) {
 func isReserve(path string) bool { return filepath.Base(path) == datadir.ReserveFile }
 
 // checkAfterCut starts the program on what a cut has left, and returns all violations.
-func (l *laboratory) checkAfterCut(life *life, c faults.Cut) (violations []string) {
+func (l *laboratory) checkAfterCut(life *life, c diskfaults.Cut) (violations []string) {
 	dir := filepath.Join(l.dir, fmt.Sprint("cut-", l.folders.Add(1)))
 	defer func() {
 		if len(violations) == 0 {
@@ -235,7 +235,7 @@ func (l *laboratory) checkAfterCut(life *life, c faults.Cut) (violations []strin
 	return l.findViolations(life, c, server, data)
 }
 
-func (l *laboratory) findViolations(life *life, c faults.Cut, s *labServer, data string) (violations []string) {
+func (l *laboratory) findViolations(life *life, c diskfaults.Cut, s *labServer, data string) (violations []string) {
 	facts, commands, sequence := life.expectedAfter(c.At)
 	restarted := &reopened{
 		dir: data, base: s.base, operator: &http.Client{Transport: Bearer(life.token), Timeout: time.Minute},
@@ -345,7 +345,7 @@ func (l *laboratory) recordLife(seed uint64, rounds int, stopCleanly bool) (*lif
 
 // recordRestart restarts the program on what a cut has left, with its disk watched, and kills it when it is ready. The
 // returned life can be cut at any point of that start.
-func (l *laboratory) recordRestart(before *life, c faults.Cut) (*life, error) {
+func (l *laboratory) recordRestart(before *life, c diskfaults.Cut) (*life, error) {
 	dir := filepath.Join(l.dir, fmt.Sprint("again-", l.folders.Add(1)))
 	defer os.RemoveAll(dir)
 

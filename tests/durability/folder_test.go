@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/history"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/eventlog/logproof"
 	. "tavolo/tests/systemtest"
 )
 
@@ -149,7 +149,7 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	want := server.Workspaces()
 
 	Until(t, "the record is signed", func() bool {
-		last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
+		last, err := logproof.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 		return err == nil && last != nil && last.Of["dsm-esempio"].Size > 0
 	})
 

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/bus/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/faults"
+	"tavolo/pkg/testkit/diskfaults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -57,7 +57,7 @@ type person struct {
 }
 
 type life struct {
-	disk     *faults.Disk
+	disk     *diskfaults.Disk
 	base     string
 	token    string
 	operator *http.Client
@@ -79,7 +79,7 @@ type life struct {
 	expectsRefusals bool
 }
 
-func beginLife(disk *faults.Disk, base, token string, seed uint64) *life {
+func beginLife(disk *diskfaults.Disk, base, token string, seed uint64) *life {
 	l := &life{
 		disk: disk, base: base, token: token,
 		operator: &http.Client{Transport: Bearer(token), Timeout: time.Minute},
@@ -296,7 +296,7 @@ func (l *life) firstAcknowledgement(what string) int {
 }
 
 // continueOn continues this life on another disk, which begins with what a cut left of the first one.
-func (l *life) continueOn(cut int, disk *faults.Disk) *life {
+func (l *life) continueOn(cut int, disk *diskfaults.Disk) *life {
 	facts, commands, _ := l.expectedAfter(cut)
 	next := &life{disk: disk, token: l.token, session: l.session}
 	for _, f := range facts {

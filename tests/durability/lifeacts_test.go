@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/pkg/history"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/pkg/eventlog/logproof"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
 	. "tavolo/tests/systemtest"
 )
 
@@ -220,7 +220,7 @@ func (l *life) speak(p *person, item string, redact bool) {
 func (l *life) keepCheckpoint() {
 	body, status := Get(l.operator, l.base+"/v1/workspaces/"+DSM+"/checkpoint")
 	text := bench.JSONString([]byte(body), "key") + "\n\n" + bench.JSONString([]byte(body), "checkpoint")
-	found, err := history.Find([]byte(strings.ReplaceAll(text, `\n`, "\n")), "")
+	found, err := logproof.Find([]byte(strings.ReplaceAll(text, `\n`, "\n")), "")
 	if status != http.StatusOK || err != nil {
 		l.noteRefusal("checkpoint", fmt.Sprint(status, " ", err, " ", body))
 		return

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/faults"
+	"tavolo/pkg/testkit/diskfaults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -42,9 +42,9 @@ func TestSecretVoteContinuesOnAnotherHost(t *testing.T) {
 	cutAt := disk.Now()
 	first.kill()
 
-	for _, keep := range []faults.Keep{faults.Nothing, faults.Some} {
+	for _, keep := range []diskfaults.Keep{diskfaults.Nothing, diskfaults.Some} {
 		dir := t.TempDir()
-		if err := errors.Join(meeting.unexpectedRefusals(), disk.Leave(faults.Cut{At: cutAt, Keep: keep}, dir, isReserve)); err != nil {
+		if err := errors.Join(meeting.unexpectedRefusals(), disk.Leave(diskfaults.Cut{At: cutAt, Keep: keep}, dir, isReserve)); err != nil {
 			t.Fatal(err)
 		}
 

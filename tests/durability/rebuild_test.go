@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -17,13 +17,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testpdf"
-	"tavolo/internal/testkit/testport"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/datadir"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/faults"
-	"tavolo/pkg/releases"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/privacy/publishedcounts"
+	"tavolo/pkg/testkit/diskfaults"
+	"tavolo/pkg/testkit/testpdf"
+	"tavolo/pkg/testkit/testport"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -55,7 +55,7 @@ var folderStores = []checkedStore{
 		Get(s.operator, s.base+"/v1/workspaces/"+DSM+"/checkpoint")
 	}},
 	{bus.People, "releases.db", "releases.db", 503, func(s *checkedSystem) {
-		s.post(releases.Path, "application/json", `{"tables":[{"name":"`+NewID()+`","columns":["people"],"counts":[7]}]}`)
+		s.post(publishedcounts.Path, "application/json", `{"tables":[{"name":"`+NewID()+`","columns":["people"],"counts":[7]}]}`)
 	}},
 }
 
@@ -72,7 +72,7 @@ func TestChecksNameEachFailingStoreAndRecover(t *testing.T) {
 	t.Run("one process", func(t *testing.T) {
 		t.Parallel()
 
-		s := &checkedSystem{t: t, lab: openLaboratory(t), disks: map[string]*faults.Disk{}}
+		s := &checkedSystem{t: t, lab: openLaboratory(t), disks: map[string]*diskfaults.Disk{}}
 		s.begin(s.start("people,ledger,views,ballots,clerk,feeds,gateway", "--demo"))
 		for _, store := range folderStores {
 			s.failAndRecover(store, s.disks[store.service], func() {})
@@ -85,7 +85,7 @@ func TestChecksNameEachFailingStoreAndRecover(t *testing.T) {
 	t.Run("separate services", func(t *testing.T) {
 		t.Parallel()
 
-		s := &checkedSystem{t: t, lab: openLaboratory(t), disks: map[string]*faults.Disk{}}
+		s := &checkedSystem{t: t, lab: openLaboratory(t), disks: map[string]*diskfaults.Disk{}}
 		nats := &outsideNATS{lab: s.lab, config: t.TempDir(), store: t.TempDir(), address: testport.Address(t)}
 		RunProgram(t, "nats-config", nats.config)
 		nats.restart()
@@ -113,8 +113,8 @@ type checkedSystem struct {
 	*life
 	t           *testing.T
 	lab         *laboratory
-	data        string                  // of the process that started last, which has the gateway
-	disks       map[string]*faults.Disk // by service
+	data        string                      // of the process that started last, which has the gateway
+	disks       map[string]*diskfaults.Disk // by service
 	backupFlags []string
 }
 
@@ -140,11 +140,11 @@ func (s *checkedSystem) begin(url string) {
 	}
 }
 
-func (s *checkedSystem) failAndRecover(store checkedStore, disk *faults.Disk, repair func()) {
+func (s *checkedSystem) failAndRecover(store checkedStore, disk *diskfaults.Disk, repair func()) {
 	s.t.Logf("%s cannot write to %s", store.service, store.path)
 	var refused atomic.Bool
-	disk.Refuse(func(op faults.Op) syscall.Errno {
-		if op.Kind == faults.Write && strings.Contains(op.Path, store.path) {
+	disk.Refuse(func(op diskfaults.Op) syscall.Errno {
+		if op.Kind == diskfaults.Write && strings.Contains(op.Path, store.path) {
 			refused.Store(true)
 			return syscall.ENOSPC
 		}
@@ -166,7 +166,7 @@ func (s *checkedSystem) failAndRecover(store checkedStore, disk *faults.Disk, re
 		s.t.Errorf("%s: /readyz = %d, %s; want %d and no department", store.path, status, body, store.readyz)
 	}
 
-	disk.Refuse(func(faults.Op) syscall.Errno { return 0 })
+	disk.Refuse(func(diskfaults.Op) syscall.Errno { return 0 })
 	repair()
 	s.expectRecovery("upkeep/write-failed")
 }
@@ -267,7 +267,7 @@ type outsideNATS struct {
 	lab                    *laboratory
 	config, store, address string
 	cmd                    *exec.Cmd
-	disk                   *faults.Disk
+	disk                   *diskfaults.Disk
 }
 
 func (n *outsideNATS) restart() {
@@ -279,7 +279,7 @@ func (n *outsideNATS) restart() {
 		"-c", filepath.Join(n.config, "nats-server.conf"), "-sd", n.store, "-a", host, "-p", port)
 
 	var err error
-	if n.disk, err = faults.Run(n.cmd, n.store); err != nil {
+	if n.disk, err = diskfaults.Run(n.cmd, n.store); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -8,14 +8,14 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/testkit/testport"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/eventlog"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/testkit/testport"
 	. "tavolo/tests/systemtest"
 )
 
@@ -39,7 +39,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 
 	// After so many responses some ballots are certainly unsent, because at most ConcurrentBallots are in flight.
 	const last = people - bench.ConcurrentBallots - 16
-	kills := everycheck.Choose([]int64{1, last}, []int64{1, 10, 25, 40, 55, last})
+	kills := longrun.Choose([]int64{1, last}, []int64{1, 10, 25, 40, 55, last})
 	if n, err := strconv.Atoi(os.Getenv("TAVOLO_KILL_ROUNDS")); err == nil { // more kills, spread over the vote
 		kills = nil
 		for i := range n {

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/pkg/datadir"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

@@ -14,13 +14,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/testkit/testclock"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -93,7 +93,7 @@ func testExportedRows(g *askingGroup) {
 		KindNumber: {{"3"}, {"1.000"}, {"2.5"}, nil}, KindText: {{"Sì,\n\"forse\""}, {" "}, {strings.Repeat("a", 2001)}},
 	}
 
-	for seed := range everycheck.Choose[uint64](3, 8) {
+	for seed := range longrun.Choose[uint64](3, 8) {
 		random, id := rand.New(rand.NewPCG(seed, 0)), fmt.Sprint("casa:caso", seed)
 		var questions []*commandv1.NewQuestion
 		parents := []uint32{0}

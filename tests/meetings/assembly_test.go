@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/bench/benchhost"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/benchhost"
 	. "tavolo/tests/systemtest"
 )
 

@@ -12,13 +12,13 @@ import (
 
 	"golang.org/x/net/html"
 
-	"tavolo/internal/testkit/testrace"
-	"tavolo/pkg/sample"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/bench/benchhost"
+	"tavolo/cmd/tavolo/sampledata"
+	"tavolo/pkg/testkit/testrace"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/pages"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/benchhost"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 // Each page of the routing table is read by each kind of reader. Wherever it names a role, the same sentence, row,
@@ -27,7 +27,7 @@ func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 	t.Parallel()
 	testrace.Skip(t) // it uses the department of the benchmark
 
-	history := sample.History{Years: 1, Groups: 2, Seed: 1, LastYear: time.Now().Year() - 1}
+	history := sampledata.History{Years: 1, Groups: 2, Seed: 1, LastYear: time.Now().Year() - 1}
 	department, err := bench.OpenDepartment(t.Context(), benchhost.Program{Version: Version},
 		filepath.Join(t.TempDir(), "data"), history, io.Discard)
 	if err != nil {
@@ -83,7 +83,7 @@ func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 var furtherViews = map[string][]string{
 	"/w/{workspace}/i/{initiative}/roles": {"&year=all"}, "/territory": {"&matter=group"},
 	"/w/{workspace}/audit/changes": {"&knownAt=" + time.Now().UTC().Format(time.RFC3339)},
-	"/report":                      {"&departments=" + sample.HistoryWorkspace},
+	"/report":                      {"&departments=" + sampledata.HistoryWorkspace},
 }
 
 var (

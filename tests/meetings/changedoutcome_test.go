@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/figures/region"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -39,7 +39,7 @@ func TestChangeInReopenedMeetingReachesItsReaders(t *testing.T) {
 	}
 	evaluator.ExpectPage("/w/"+DSM+"/report?lang=en", nil, http.StatusOK, "Changed after the meeting. "+former, "!"+result)
 
-	signed := e.operator.ExpectPage(region.FilePath(DSM), nil, http.StatusOK)
+	signed := e.operator.ExpectPage(regioninbox.FilePath(DSM), nil, http.StatusOK)
 	printed := ExpectCommand(t, 0, "", "report", WriteFile(t, filepath.Join(t.TempDir(), "dsm.txt"), []byte(signed)))
 	ExpectTexts(t, "the signed file's report", withoutMarkup(printed), belowName)
 	if !hasFinding(evaluator, "outcome_changed") {

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/domain/italy"
 	. "tavolo/tests/systemtest"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/testkit/testclock"
+	"tavolo/cmd/tavolo/demo"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/tavolo/demo"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"

@@ -10,11 +10,11 @@ import (
 	"sync"
 	"testing"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/testkit/testrace"
-	"tavolo/pkg/sample"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/benchhost"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/bench/benchhost"
+	"tavolo/cmd/tavolo/sampledata"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/testkit/testrace"
 	"tavolo/services/views"
 	. "tavolo/tests/systemtest"
 )
@@ -24,7 +24,7 @@ import (
 // so no screen may search a whole table either.
 func TestScreensReadNoMoreRowsAsHistoryGrows(t *testing.T) {
 	t.Parallel()
-	shortYears, longYears := 3, everycheck.Choose(4, 6)
+	shortYears, longYears := 3, longrun.Choose(4, 6)
 
 	short, long := countReadsOfScreens(t, shortYears), countReadsOfScreens(t, longYears)
 	if long["home of a participant"].rows == 0 {
@@ -69,7 +69,7 @@ func countReadsOfScreens(t *testing.T, years int) map[string]reads {
 	testrace.Skip(t) // it uses the department of the benchmark
 
 	// The year seeds the meetings. It lies so far back that no deadline is left for the clerk.
-	history := sample.History{Years: years, Groups: 1, Seed: 1, LastYear: 2024}
+	history := sampledata.History{Years: years, Groups: 1, Seed: 1, LastYear: 2024}
 	ctx, counter := t.Context(), &rowCounter{reads: map[string]reads{}}
 	program := countingProgram{Program: benchhost.Program{Version: Version}, counter: counter}
 	department, err := bench.OpenDepartment(ctx, program, filepath.Join(t.TempDir(), "data"),

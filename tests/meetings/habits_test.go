@@ -13,13 +13,13 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/testkit/everycheck"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -28,7 +28,7 @@ import (
 func TestOrdinaryHabitsChangeNoFigure(t *testing.T) {
 	t.Parallel()
 
-	for seed := range everycheck.Choose[uint64](1, 8) {
+	for seed := range longrun.Choose[uint64](1, 8) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 

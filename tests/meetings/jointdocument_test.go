@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/cmd/tavolo/node"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -43,7 +43,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	t.Parallel()
 
 	data := filepath.Join(t.TempDir(), "data")
-	files := "../../pkg/minutes/testdata/conference-2021-"
+	files := "../../pkg/formats/minutesfile/testdata/conference-2021-"
 	RunProgram(t, "import", "--data", data, files+"09-27.json", files+"11-10.json")
 	server := StartServer(t, node.Options{Dir: data})
 	callAPI := func(request, response proto.Message) {

@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/cmd/tavolo/node"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/testkit/testrace"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/testkit/testrace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

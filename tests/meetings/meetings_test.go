@@ -15,11 +15,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/wording/gaptext"
-	"tavolo/pkg/minutes"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/formats/minutesfile"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/text/markedtext"
+	"tavolo/pkg/text/placeholder"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -61,7 +61,7 @@ func (m *randomMeeting) clear(text string) *commandv1.Text {
 	if m.paste.IntN(2) == 0 {
 		text += pasted[m.paste.IntN(len(pasted))] + pasted[m.paste.IntN(len(pasted))]
 	}
-	m.typed[typed.Text(text)] = true
+	m.typed[usertext.Text(text)] = true
 	return ClearText(text)
 }
 
@@ -354,7 +354,7 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	server := StartTestServer(t, filepath.Join(t.TempDir(), "data"))
 	// The meetings are the same in every run, so that a different result has its cause in the code. TAVOLO_MEETINGS
 	// is a seed for other meetings.
-	seed, meetings := uint64(1), everycheck.Choose(meetingsUsual, meetingsEvery)
+	seed, meetings := uint64(1), longrun.Choose(meetingsUsual, meetingsEvery)
 
 	if other, err := strconv.ParseUint(os.Getenv("TAVOLO_MEETINGS"), 10, 64); err == nil {
 		seed, meetings = other, meetingsMore
@@ -451,7 +451,7 @@ func (m *randomMeeting) checkExportedTexts(file []byte) {
 	t := m.chair.Server.T
 	t.Helper()
 
-	parsed, err := minutes.Parse(m.initiative, file)
+	parsed, err := minutesfile.Parse(m.initiative, file)
 	if err != nil {
 		t.Fatalf("the meeting's own file is refused: %v", err)
 	}
@@ -473,7 +473,7 @@ func (m *randomMeeting) checkExportedTexts(file []byte) {
 
 	for _, w := range words {
 		isTypedWithNames := func(typed string) bool { return markedtext.Fills(typed, w) }
-		if w != "" && w != markedtext.Ellipsis && w != gaptext.Waiting && !slices.ContainsFunc(slices.Collect(maps.Keys(m.typed)), isTypedWithNames) {
+		if w != "" && w != markedtext.Ellipsis && w != placeholder.Waiting && !slices.ContainsFunc(slices.Collect(maps.Keys(m.typed)), isTypedWithNames) {
 			t.Errorf("%s: the file has %q, which no participant typed", m.initiative, w)
 		}
 	}
@@ -484,7 +484,7 @@ func (m *randomMeeting) checkExportedTexts(file []byte) {
 func rolesByDecision(t *testing.T, raw string) map[string]string {
 	t.Helper()
 
-	var a minutes.Answer
+	var a minutesfile.Answer
 	if err := json.Unmarshal([]byte(raw), &a); err != nil {
 		t.Fatal(err)
 	}
@@ -566,7 +566,7 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 		Workspace: DSM, Session: meeting.session, AtLeastSequence: meeting.lastSequence,
 	}).File
 
-	parsed, err := minutes.Parse("orari", file)
+	parsed, err := minutesfile.Parse("orari", file)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/figures/region"
-	"tavolo/pkg/figurefiles"
+	"tavolo/pkg/formats/signedfigures"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -30,8 +30,8 @@ func TestRegionQuotesOnlyWhatThePublicReads(t *testing.T) {
 	}
 	expectQuoted := func(when string, want ...string) {
 		t.Helper()
-		text := e.operator.ExpectPage(region.FilePath(DSM), nil, http.StatusOK, "!lago", "!Olga", "!"+Orari)
-		file, err := figurefiles.Open(text)
+		text := e.operator.ExpectPage(regioninbox.FilePath(DSM), nil, http.StatusOK, "!lago", "!Olga", "!"+Orari)
+		file, err := signedfigures.Open(text)
 		if err != nil {
 			t.Fatalf("%s: open the signed file: %v", when, err)
 		}

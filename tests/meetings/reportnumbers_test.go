@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -9,12 +9,12 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

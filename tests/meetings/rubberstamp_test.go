@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/internal/figures/region"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -47,7 +47,7 @@ func TestTerritoryOfOneYearShowsARubberStamp(t *testing.T) {
 	}
 
 	path := filepath.Join(t.TempDir(), "stamp.txt")
-	if err := os.WriteFile(path, []byte(operator.ExpectPage(region.FilePath("stamp"), nil, http.StatusOK)), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(operator.ExpectPage(regioninbox.FilePath("stamp"), nil, http.StatusOK)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	signed := ExpectCommand(t, 0, "", "report", path, "--from", "2025-01-01", "--to", "2025-12-31")

@@ -16,12 +16,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/testkit/everycheck"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -503,7 +503,7 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 	server := StartServer(t, node.Options{Limits: WithoutRateLimits()})
 	operator, random := server.Operator(), rand.New(rand.NewPCG(111, 1))
 	var departments []*drawnDepartment
-	for n := range everycheck.Choose(8, 26) {
+	for n := range longrun.Choose(8, 26) {
 		d := drawDepartment("dsm"+string(rune('a'+n)), random)
 		d.record(operator)
 		departments = append(departments, d)
@@ -523,7 +523,7 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 	command := []string{"report"}
 	for _, d := range departments {
 		path := filepath.Join(t.TempDir(), d.id+".txt")
-		if err := os.WriteFile(path, []byte(raw(region.FilePath(d.id))), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(raw(regioninbox.FilePath(d.id))), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		command = append(command, path)

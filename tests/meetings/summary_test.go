@@ -17,17 +17,17 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/wording/outcometext"
-	"tavolo/pkg/catalogue"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/testkit/testclock"
+	"tavolo/pkg/text/catalogue"
+	"tavolo/pkg/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/site/pages"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 // Seeded lives of decisions, each in a department of its own, are read through every query of the contract, every
@@ -371,7 +371,7 @@ func compareLivesOfActs(t *testing.T) {
 	for n, life := range lives {
 		life.checkFeed(t, server, entries) // also waits for the views
 		life.checkFiles(t)
-		if !everycheck.Enabled() && !slices.ContainsFunc(summaryEndings[n], isUsualStep) {
+		if !longrun.Enabled() && !slices.ContainsFunc(summaryEndings[n], isUsualStep) {
 			continue
 		}
 

@@ -16,15 +16,15 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/wording/outcometext"
-	"tavolo/pkg/catalogue"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/text/catalogue"
+	"tavolo/pkg/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -273,7 +273,7 @@ func compareDrawnHistories(t *testing.T) {
 	server := StartServer(t, node.Options{Limits: WithoutRateLimits(), Clock: clock})
 
 	histories := scriptedHistories()
-	for n := range everycheck.Choose(12, 60) {
+	for n := range longrun.Choose(12, 60) {
 		histories = append(histories, &drawnHistory{isRequest: n%3 > 0})
 	}
 	for n, h := range histories {

@@ -4,9 +4,9 @@ import (
 	"io"
 	"testing"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/benchhost"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/bench/benchhost"
+	"tavolo/pkg/testkit/longrun"
 	. "tavolo/tests/systemtest"
 )
 
@@ -29,7 +29,7 @@ func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 	medium := bench.MeetingSizes[len(bench.MeetingSizes)-1]
 	medium.Name, medium.People, medium.Contributions = "60 people, 200 contributions", 60, 200
 
-	for i, g := range everycheck.Choose([]bench.MeetingSize{medium}, bench.MeetingSizes) {
+	for i, g := range longrun.Choose([]bench.MeetingSize{medium}, bench.MeetingSizes) {
 		costs, err := bench.MeasureActions(t.Context(), server, i, g)
 		if err != nil {
 			t.Fatalf("measure %s: %v", g.Name, err)

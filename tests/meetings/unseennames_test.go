@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/testkit/testpdf"
+	"tavolo/pkg/testkit/testpdf"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -17,12 +17,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/testkit/everycheck"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -46,7 +46,7 @@ const (
 func TestDrawnYearAgreesWithItsModel(t *testing.T) {
 	t.Parallel()
 
-	for seed := range everycheck.Choose[uint64](1, 12) {
+	for seed := range longrun.Choose[uint64](1, 12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/testkit/everycheck"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -119,9 +119,9 @@ func (y *drawnYear) searchOutside() {
 		"workspace": {DSM}, "initiative": {Orari}, "who": {"users:strict", y.reader.id}, "participant": {y.reader.id},
 		"file": {"tavolo-data.zip", "tavolo-votes.json", "events.xes"}, "year": {fmt.Sprint(drawnYearNumber)},
 	}}
-	for _, meeting := range y.meetings[:everycheck.Choose(2, len(y.meetings))] {
+	for _, meeting := range y.meetings[:longrun.Choose(2, len(y.meetings))] {
 		outcomes := matching(y.outcomes, func(o *modelOutcome) bool { return o.meeting == meeting })
-		for _, o := range outcomes[:min(len(outcomes), everycheck.Choose(1, len(outcomes)))] {
+		for _, o := range outcomes[:min(len(outcomes), longrun.Choose(1, len(outcomes)))] {
 			sets = append(sets, map[string][]string{
 				"workspace": {DSM}, "initiative": {Orari}, "session": {meeting.id}, "item": {o.item}, "decision": {o.id},
 				"who": {"users:strict"},

@@ -5,12 +5,12 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/pkg/backup"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/terminal"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -137,7 +137,7 @@ func TestDamagedAnswer_FailsTheDrillButNoRestore(t *testing.T) {
 	// One answer is damaged before the backup, and the last one in its store.
 	a.damageAnswer(id)
 	only.expect(terminal.ExitRefused, "do not open (1)", a.nightlyJob()...)
-	lists, err := backup.Read(a.recordDir).Lists()
+	lists, err := backupstore.Read(a.recordDir).Lists()
 	if err != nil {
 		t.Fatal(err)
 	}

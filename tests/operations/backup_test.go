@@ -13,12 +13,12 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/pkg/backup"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -143,7 +143,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 
 	// Together with the ballots, the keys of secret votes would reveal who voted how.
 	for _, folder := range []string{record, keys} {
-		lists, err := backup.Read(folder).Lists()
+		lists, err := backupstore.Read(folder).Lists()
 		if err != nil || len(lists) != 1 || len(lists[0].Files) == 0 {
 			t.Fatalf("backups in %s = %v, %v; want one with files", folder, lists, err)
 		}
@@ -154,8 +154,8 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		}
 	}
 
-	lists, err := backup.Read(keys).Lists()
-	if err != nil || !slices.ContainsFunc(lists[0].Files, func(f backup.File) bool { return f.Path == earlierKEK }) {
+	lists, err := backupstore.Read(keys).Lists()
+	if err != nil || !slices.ContainsFunc(lists[0].Files, func(f backupstore.File) bool { return f.Path == earlierKEK }) {
 		t.Errorf("the backup of the keys lacks an earlier KEK: %v, %v", lists, err)
 	}
 

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"testing"
 
+	"tavolo/cmd/tavolo/backups"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
-	"tavolo/services/tavolo/backups"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/node"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/services/tavolo/backups"
+	"tavolo/cmd/tavolo/backups"
 	. "tavolo/tests/systemtest"
 )
 

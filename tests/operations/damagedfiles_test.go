@@ -14,7 +14,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -14,14 +14,14 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/faults"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/testkit/diskfaults"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -147,8 +147,8 @@ func TestRestore_ListsNoFormerMemberAgain(t *testing.T) {
 	o.send(o.operator, &apiv1.SetGrantRequest{Workspace: DSM, Initiative: Orari, Account: removed.account})
 	o.send(o.operator, end(removed))
 	Until(t, "the list of erasures has the last end", func() bool {
-		list, _ := erased.Read(monitor.ErasureList(o.hosts[0].front.data))
-		return len(list.Latest(erased.Removal)) > 0
+		list, _ := erasurelist.Read(monitor.ErasureList(o.hosts[0].front.data))
+		return len(list.Latest(erasurelist.Removal)) > 0
 	})
 
 	o.loseDepartment(DSM)
@@ -342,7 +342,7 @@ func TestRestoreDepartment_CanBeRepeatedAfterKill(t *testing.T) {
 	cutRecord(t, original, DSM)
 
 	stride := int64(2)
-	if everycheck.Enabled() {
+	if longrun.Enabled() {
 		stride = 1
 	}
 	for step := int64(2); ; step += stride { // the first rename stores the note
@@ -373,16 +373,16 @@ func TestRestoreDepartment_CanBeRepeatedAfterKill(t *testing.T) {
 // killAtRename does not count the renames within the staging folder.
 func killAtRename(t *testing.T, step int64, data string, args []string) (wasKilled bool) {
 	cmd := HelperProgram(t, "watched", append([]string{ProgramPath(t)}, args...)...)
-	disk, err := faults.Run(cmd, data)
-	if errors.Is(err, faults.ErrNowhere) {
+	disk, err := diskfaults.Run(cmd, data)
+	if errors.Is(err, diskfaults.ErrNowhere) {
 		t.Skipf("a kill at each rename needs a system on which the test can intercept file operations: %v", err)
 	} else if err != nil {
 		t.Fatal(err)
 	}
 
 	var renames atomic.Int64
-	disk.Refuse(func(op faults.Op) syscall.Errno {
-		if op.Kind == faults.Rename && !strings.HasPrefix(op.To, monitor.RestoringPrefix) && renames.Add(1) >= step {
+	disk.Refuse(func(op diskfaults.Op) syscall.Errno {
+		if op.Kind == diskfaults.Rename && !strings.HasPrefix(op.To, monitor.RestoringPrefix) && renames.Add(1) >= step {
 			_ = cmd.Process.Kill()
 			return syscall.EIO
 		}

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

@@ -10,17 +10,17 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/pkg/backup"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/sqlite"
+	"tavolo/cmd/tavolo/backups"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/backups/inventory"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlite"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/backups"
-	"tavolo/services/tavolo/inventory"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/node"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -77,7 +77,7 @@ func (d drilled) backUp(answers string) (printed string, err error) {
 
 func (d drilled) expectState(what string, wantBackups int, wantFailedDrill bool) {
 	d.t.Helper()
-	names, _ := backup.Read(d.KeysDir).Names()
+	names, _ := backupstore.Read(d.KeysDir).Names()
 	if hasFailed := !monitor.LastFailedDrill.ReadTime(d.DataDir).IsZero(); len(names) != wantBackups || hasFailed != wantFailedDrill {
 		d.t.Errorf("%s: backups = %v, failed drill = %t; want %d, %t", what, names, hasFailed, wantBackups, wantFailedDrill)
 	}
@@ -138,7 +138,7 @@ func TestDrill_FindsLostTextsAndFiles(t *testing.T) {
 
 	// A released version's list has only people.
 	entry := fmt.Sprintf(`{"seats":[[%q,%q,%q]]}`+"\n", DSM, Orari, member)
-	listPath := erased.In(d.KeysDir)
+	listPath := erasurelist.In(d.KeysDir)
 	list, _ := os.ReadFile(listPath)
 	WriteFile(t, listPath, append(list, entry...))
 	printed, _ = d.backUp("no\n")

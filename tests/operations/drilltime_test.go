@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/testpdf"
-	"tavolo/pkg/backup"
-	"tavolo/services/tavolo/backups"
-	"tavolo/services/tavolo/inventory"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/cmd/tavolo/backups"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/backups/inventory"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/testkit/testpdf"
 	. "tavolo/tests/systemtest"
 )
 
@@ -64,7 +64,7 @@ func (d drilled) timeDrill() {
 
 	copied := d.t.TempDir()
 	d.measure("floor", func() (err error) {
-		for _, store := range []*backup.Store{backup.Read(d.DataBackupDir), backup.Read(d.KeysDir)} {
+		for _, store := range []*backupstore.Store{backupstore.Read(d.DataBackupDir), backupstore.Read(d.KeysDir)} {
 			lists, _ := store.Lists()
 			err = errors.Join(err, store.Restore(lists[0], copied))
 		}

@@ -13,14 +13,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/node"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -109,7 +109,7 @@ func (d *twoDepartments) erasePeople() {
 	}
 
 	Until(d.t, "the first member is erased", func() bool {
-		list, _ := erased.Read(monitor.ErasureList(d.data))
+		list, _ := erasurelist.Read(monitor.ErasureList(d.data))
 		return list.HasParticipant(trialID, group.Participants[0].Participant)
 	})
 }
@@ -320,12 +320,12 @@ func TestEraseDepartment_StartCompletesIt(t *testing.T) {
 	t.Parallel()
 
 	listIn := func(t *testing.T, dir string) {
-		list, err := erased.Open(erased.Options{Dir: dir})
+		list, err := erasurelist.Open(erasurelist.Options{Dir: dir})
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer list.Close()
-		if err := list.Add(erased.Withdrawal(erased.Workspace, trialID)); err != nil {
+		if err := list.Add(erasurelist.Withdrawal(erasurelist.Workspace, trialID)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/storage/erased"
+	"tavolo/pkg/privacy/erasurelist"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -108,5 +108,5 @@ func TestSecondListKeepsErasuresAfterARollback(t *testing.T) {
 	if sequences[0] != sequences[1] {
 		t.Errorf("sequences after two starts = %v, want the second to record nothing", sequences)
 	}
-	ExpectTexts(t, "the list", string(ReadFile(t, erased.In(keys))), "!zzcanarino", "!persona")
+	ExpectTexts(t, "the list", string(ReadFile(t, erasurelist.In(keys))), "!zzcanarino", "!persona")
 }

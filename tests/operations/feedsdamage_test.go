@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/backup"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/sqlite"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/storage/sqlq"
 	. "tavolo/tests/systemtest"
 )
 
@@ -48,7 +48,7 @@ func TestDrill_FailsOnDamagedKeyOfFeeds(t *testing.T) {
 	if status, printed := only.run(o.nightlyJob("--keep", "1")...); status == 0 || !strings.Contains(printed, damaged) {
 		t.Errorf("the backup ended with %d: %s; want a failed drill", status, printed)
 	}
-	if names, err := backup.Read(o.keysDir).Names(); !slices.Contains(names, o.backups[0].name) {
+	if names, err := backupstore.Read(o.keysDir).Names(); !slices.Contains(names, o.backups[0].name) {
 		t.Fatalf("backups = %v, %v; want the good one kept", names, err)
 	}
 

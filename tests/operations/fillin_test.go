@@ -8,15 +8,15 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/backup"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/sqlite"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/backups/inventory"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/inventory"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -48,7 +48,7 @@ func (c *canary) backUpInto(record, keys string) (name string) {
 
 	ExpectCommand(c.t, 0, "", "backup", "--data", c.data, "--to", record, "--keys-to", keys)
 
-	names, _ := backup.Read(record).Names()
+	names, _ := backupstore.Read(record).Names()
 	return names[len(names)-1]
 }
 
@@ -56,12 +56,12 @@ func (c *canary) backUpInto(record, keys string) (name string) {
 func dropLists(t *testing.T, keys string) {
 	t.Helper()
 
-	lists, err := backup.Read(keys).Lists()
+	lists, err := backupstore.Read(keys).Lists()
 	for _, list := range lists {
-		list.Files = slices.DeleteFunc(list.Files, func(f backup.File) bool { return filepath.Base(f.Path) == erased.FileName })
-		err = errors.Join(err, os.Remove(filepath.Join(keys, list.Name+".json")), backup.Read(keys).Finish(list))
+		list.Files = slices.DeleteFunc(list.Files, func(f backupstore.File) bool { return filepath.Base(f.Path) == erasurelist.FileName })
+		err = errors.Join(err, os.Remove(filepath.Join(keys, list.Name+".json")), backupstore.Read(keys).Finish(list))
 	}
-	if err = errors.Join(err, os.RemoveAll(erased.In(keys))); err != nil {
+	if err = errors.Join(err, os.RemoveAll(erasurelist.In(keys))); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -134,7 +134,7 @@ func TestRestore_FillsInButRevivesNoErasure(t *testing.T) {
 	expectOlder(older)
 
 	// The newest keys are unreadable, so only the later record knows the erasures.
-	lists, _ := backup.Read(keys).Lists()
+	lists, _ := backupstore.Read(keys).Lists()
 	for _, file := range lists[0].Files {
 		if file.Path == datadir.KeysPart {
 			WriteFile(t, filepath.Join(keys, "parts", file.SHA256[:2], file.SHA256), []byte("damaged"))

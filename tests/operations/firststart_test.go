@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/pkg/datadir"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/privacy/erasurelist"
 	. "tavolo/tests/systemtest"
 )
 
@@ -90,9 +90,9 @@ func TestFirstStart_DecidesByPublicAddress(t *testing.T) {
 		},
 		"a later erasure of the original holds": func(s *scriptedRestore) {
 			s.restore()
-			WriteFile(s.t, erased.In(s.keys), []byte(`{"account":"someone"}`+"\n"))
+			WriteFile(s.t, erasurelist.In(s.keys), []byte(`{"account":"someone"}`+"\n"))
 			s.front.start("--data", s.front.data).await(readyText).signal(syscall.SIGKILL)
-			if list, err := erased.Read(monitor.ErasureList(s.front.data)); !list.HasAccount("", "someone") {
+			if list, err := erasurelist.Read(monitor.ErasureList(s.front.data)); !list.HasAccount("", "someone") {
 				s.t.Errorf("the replacement lacks the erasure (%v), want it applied", err)
 			}
 			s.expectReplacement()

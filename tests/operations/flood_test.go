@@ -15,16 +15,16 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/testkit/testrace"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/testkit/testrace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
-	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 const (
@@ -56,7 +56,7 @@ func TestLargestRequests_LeaveTheServerSmall(t *testing.T) {
 
 	for i, route := range floodRoutes() {
 		isWorst := slices.ContainsFunc(worstRoutes, func(end string) bool { return strings.HasSuffix(route.pattern, end) })
-		if !isWorst && i%floodSample != floodSample-1 && !everycheck.Enabled() {
+		if !isWorst && i%floodSample != floodSample-1 && !longrun.Enabled() {
 			continue
 		}
 

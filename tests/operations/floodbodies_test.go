@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/rpc"
 )
@@ -134,8 +134,8 @@ func largestFiles(size int) []floodBody {
 	electors := lines("{participant: u%d, standing: binding_vote, ballot: for},", voters)
 	vote := "  - {id: d%d, question: Va bene, charter: {rule: {method: majority}}, electorate: [" + electors + "]}\n"
 	return []floodBody{
-		file("the most votes", "- id: voti\n  title: Voti\n  decisions:\n"+lines(vote, minutes.MaxEntries)),
-		file("empty items", strings.Repeat("- {}\n", minutes.MaxValues-2*spareValues)),
+		file("the most votes", "- id: voti\n  title: Voti\n  decisions:\n"+lines(vote, minutesfile.MaxEntries)),
+		file("empty items", strings.Repeat("- {}\n", minutesfile.MaxValues-2*spareValues)),
 		{name: "a long text", content: bytes.Repeat([]byte("a\n"), size/2)},
 	}
 }

@@ -15,8 +15,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/cmd/tavolo/natsconfig"
 	"tavolo/pkg/bus"
-	"tavolo/services/tavolo/natsconfig"
 	. "tavolo/tests/systemtest"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"tavolo/services/tavolo/terminal"
+	"tavolo/cmd/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

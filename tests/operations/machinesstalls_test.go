@@ -13,8 +13,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	viewquery "tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	viewquery "tavolo/pkg/bus/call/query"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/tests/systemtest"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/pkg/backup"
+	"tavolo/cmd/tavolo/backups/backupstore"
 	. "tavolo/tests/systemtest"
 )
 
@@ -15,7 +15,7 @@ func backdate(t *testing.T, days int, folders ...string) (name string) {
 	t.Helper()
 
 	for _, folder := range folders {
-		store := backup.Read(folder)
+		store := backupstore.Read(folder)
 		lists, err := store.Lists()
 		if err != nil {
 			t.Fatal(err)
@@ -26,7 +26,7 @@ func backdate(t *testing.T, days int, folders ...string) (name string) {
 			t.Fatal(err)
 		}
 		list.TakenAt = list.TakenAt.AddDate(0, 0, -days)
-		list.Name, list.Rank = backup.Name(list.TakenAt), list.TakenAt.Unix()
+		list.Name, list.Rank = backupstore.Name(list.TakenAt), list.TakenAt.Unix()
 		if err := store.Finish(list); err != nil {
 			t.Fatal(err)
 		}
@@ -41,7 +41,7 @@ func TestBackup_DeletesOldKeysButNoRecord(t *testing.T) {
 
 	data, record, keys, restored := BackupFolders(t)
 	has := func(folder, name string) bool {
-		names, _ := backup.Read(folder).Names()
+		names, _ := backupstore.Read(folder).Names()
 		return slices.Contains(names, name)
 	}
 	backUpExample(t, firstExample, data, record, keys)

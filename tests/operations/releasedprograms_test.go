@@ -76,7 +76,7 @@ func runReleasedProgram(t *testing.T, script, program string) {
 	cmd.Env = append(HarnessVariables(),
 		"PATH="+bin+":"+os.Getenv("PATH"), "TAVOLO_LANG=en",
 		"ROOT="+root, "HOST="+newSubnet()+"1", "WEBHOOK="+receiver.URL, "RECEIVED="+received.Name(),
-		"MACHINE="+absolute(releasedPrograms+"/machine.sh"), "CLIENT="+absolute("../../services/gateway/web"),
+		"MACHINE="+absolute(releasedPrograms+"/machine.sh"), "CLIENT="+absolute("../../web/client"),
 	)
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("the program ended with %v, want success:\n%s\nThe webhook received: %s",

@@ -12,10 +12,10 @@ import (
 	"syscall"
 	"testing"
 
+	"tavolo/cmd/tavolo/backups"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
-	"tavolo/services/tavolo/backups"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

@@ -15,13 +15,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/backup"
+	"tavolo/cmd/tavolo/backups"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/testkit/longrun"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/backups"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -139,7 +139,7 @@ func TestRepair_UndoesAnyBitWithinTheBackup(t *testing.T) {
 	headersLength := bytes.Index(ReadFile(t, c.messages()), []byte("NATS/1.0")) - 4
 	offsets := []int{0, headersLength, c.backedUpBytes - 1}
 	random := rand.New(rand.NewPCG(1, 1))
-	for everycheck.Enabled() && len(offsets) < 200 {
+	for longrun.Enabled() && len(offsets) < 200 {
 		offsets = append(offsets, random.IntN(c.backedUpBytes))
 	}
 
@@ -182,7 +182,7 @@ func TestRepair_PassesOverABackupOfAnotherLine(t *testing.T) {
 	t.Parallel()
 
 	c := newContinuedRecord(t)
-	lists, _, err := backup.Read(c.record).ReadableLists()
+	lists, _, err := backupstore.Read(c.record).ReadableLists()
 	if err != nil {
 		t.Fatal(err)
 	}

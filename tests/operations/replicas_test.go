@@ -4,8 +4,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"tavolo/cmd/tavolo/natsconfig"
 	"tavolo/pkg/bus"
-	"tavolo/services/tavolo/natsconfig"
 	. "tavolo/tests/systemtest"
 )
 

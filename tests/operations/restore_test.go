@@ -13,13 +13,13 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/pkg/backup"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/backups"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/privacy/erasurelist"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/backups"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -122,7 +122,7 @@ func TestRestore_TestCopyTakesOverOnlyOnRequest(t *testing.T) {
 	}
 	before := listFolders()
 
-	names, _ := backup.Read(record).Names()
+	names, _ := backupstore.Read(record).Names()
 	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data", restored}
 	ExpectCommand(t, 0, "are a test copy", append(restore, "--backup", names[0])...)
 	ExpectCommand(t, terminal.ExitFailed, "are a test copy", "doctor", "--data", restored)
@@ -156,7 +156,7 @@ func TestRestore_LosesNoErasureToSlipAtTerminal(t *testing.T) {
 	expectErasure := func(what, dir, answers string, want bool) {
 		t.Helper()
 		err := restore(dir, answers)
-		if list, _ := erased.Read(monitor.ErasureList(dir)); err != nil || list.HasAccount("", "someone") != want {
+		if list, _ := erasurelist.Read(monitor.ErasureList(dir)); err != nil || list.HasAccount("", "someone") != want {
 			t.Errorf("%s: restore = %v, erased = %t; want %t", what, err, !want, want)
 		}
 	}
@@ -198,7 +198,7 @@ func TestRestore_AlwaysBeginsNewLineOfFeedIDs(t *testing.T) {
 	_ = server.Process.Signal(os.Interrupt)
 	_ = server.Wait()
 
-	lists, _ := backup.Read(record).Lists()
+	lists, _ := backupstore.Read(record).Lists()
 	entries := RestoreEntries(t, restored)
 	if len(entries) != 1 || entries[0].Line == "" || entries[0].Kept != lists[0].Commits() {
 		t.Errorf("entries about the restore = %v, want one with a line, after %d commits", entries, lists[0].Commits())
@@ -231,7 +231,7 @@ func TestBackup_PrunesOnlyAfterPassedDrill(t *testing.T) {
 	backUpExample(t, firstExample, data, record, keys)
 	expectBackups := func(want int) {
 		t.Helper()
-		if names, err := backup.Read(keys).Names(); len(names) != want {
+		if names, err := backupstore.Read(keys).Names(); len(names) != want {
 			t.Errorf("backups of the keys = %v, %v; want %d", names, err, want)
 		}
 	}
@@ -263,13 +263,13 @@ func TestRestore_RefusesBackupWithoutRecord(t *testing.T) {
 	NewLauncher(t).Start(data, "--demo").Stop()
 	backUpExample(t, firstExample, data, record, keys)
 
-	lists, err := backup.Read(record).Lists()
+	lists, err := backupstore.Read(record).Lists()
 	if err != nil {
 		t.Fatal(err)
 	}
 	list := lists[0]
-	list.Logs, list.Files = nil, slices.DeleteFunc(list.Files, func(f backup.File) bool { return strings.HasPrefix(f.Path, "log/") })
-	if err := errors.Join(os.Remove(filepath.Join(record, list.Name+".json")), backup.Read(record).Finish(list)); err != nil {
+	list.Logs, list.Files = nil, slices.DeleteFunc(list.Files, func(f backupstore.File) bool { return strings.HasPrefix(f.Path, "log/") })
+	if err := errors.Join(os.Remove(filepath.Join(record, list.Name+".json")), backupstore.Read(record).Finish(list)); err != nil {
 		t.Fatal(err)
 	}
 

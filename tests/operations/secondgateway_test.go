@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"tavolo/cmd/tavolo/datadir"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
 	. "tavolo/tests/systemtest"
 )
 

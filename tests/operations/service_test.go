@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/decider"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/domain/decider"
 	. "tavolo/tests/systemtest"
 )
 

@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/node"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

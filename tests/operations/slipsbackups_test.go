@@ -9,13 +9,13 @@ import (
 	"strings"
 	"syscall"
 
-	"tavolo/pkg/backup"
+	"tavolo/cmd/tavolo/backups"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/tavolo/backups"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -150,12 +150,12 @@ func (o *operation) unmountDisks() {
 // damageBackup changes one byte of the newest backup's log. The next backup must write that part again.
 func (o *operation) damageBackup() {
 	o.backUp()
-	lists, err := backup.Read(o.recordDir).Lists()
+	lists, err := backupstore.Read(o.recordDir).Lists()
 	if err != nil {
 		o.t.Fatal(err)
 	}
 
-	blocks := slices.DeleteFunc(lists[0].Files, func(file backup.File) bool { return filepath.Ext(file.Path) != ".blk" })
+	blocks := slices.DeleteFunc(lists[0].Files, func(file backupstore.File) bool { return filepath.Ext(file.Path) != ".blk" })
 	sum := blocks[o.random.IntN(len(blocks))].SHA256
 	part := filepath.Join(o.recordDir, "parts", sum[:2], sum)
 	content := ReadFile(o.t, part)

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/faults"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/testkit/diskfaults"
 	. "tavolo/tests/systemtest"
 )
 
@@ -137,8 +137,8 @@ func (o *operation) killDuringErasure(kind string, step int) (wasKilled bool) {
 
 	disk := only.startWatched()
 	var steps atomic.Int64
-	disk.Refuse(func(op faults.Op) syscall.Errno {
-		isStep := op.Kind == faults.Sync || op.Kind == faults.Rename || op.Kind == faults.Remove
+	disk.Refuse(func(op diskfaults.Op) syscall.Errno {
+		isStep := op.Kind == diskfaults.Sync || op.Kind == diskfaults.Rename || op.Kind == diskfaults.Remove
 		if isStep && !strings.HasPrefix(op.Path, "views") && steps.Add(1) == int64(step) {
 			o.t.Logf("killed before %s", op)
 			_ = only.cmd.Process.Kill()
@@ -176,11 +176,11 @@ func (o *operation) killDuringErasure(kind string, step int) (wasKilled bool) {
 }
 
 // startWatched starts the unit on a disk that can refuse its operations, and waits until it is ready.
-func (u *unit) startWatched() (disk *faults.Disk) {
+func (u *unit) startWatched() (disk *diskfaults.Disk) {
 	t := u.host.t
 	cmd := HelperProgram(t, "watched", append([]string{u.host.program}, u.args...)...)
 	u.launch(cmd, func() (err error) {
-		if disk, err = faults.Run(cmd, u.data); errors.Is(err, faults.ErrNowhere) {
+		if disk, err = diskfaults.Run(cmd, u.data); errors.Is(err, diskfaults.ErrNowhere) {
 			t.Skip(err)
 		}
 		return err

@@ -19,10 +19,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/backup"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/backups/backupstore"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/terminal"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -237,8 +237,8 @@ func (o *operation) keyHolder() *unit { return cmp.Or(o.hosts[0].single, o.hosts
 // nightlyJob returns the command of the nightly backup, once a backup would get a name of its own. Programs before
 // 1.6.0, which -slips-program can name, do not wait for that.
 func (o *operation) nightlyJob(more ...string) []string {
-	names, _ := backup.Read(o.recordDir).Names() // an unmounted disk has none
-	Until(o.t, "the backup has a name of its own", func() bool { return !slices.Contains(names, backup.Name(time.Now())) })
+	names, _ := backupstore.Read(o.recordDir).Names() // an unmounted disk has none
+	Until(o.t, "the backup has a name of its own", func() bool { return !slices.Contains(names, backupstore.Name(time.Now())) })
 	return append([]string{"backup", "--to", o.recordDir, "--keys-to", o.keysDir, "--drill"}, more...)
 }
 
@@ -256,7 +256,7 @@ func (o *operation) backUp() {
 
 // noteBackup adds the backup that has passed, and drops those that it has pruned.
 func (o *operation) noteBackup(printed string) {
-	names, err := backup.Read(o.recordDir).Names()
+	names, err := backupstore.Read(o.recordDir).Names()
 	if err != nil {
 		o.t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/erased"
+	"tavolo/pkg/privacy/erasurelist"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -92,7 +92,7 @@ func TestSlips_DrawEveryErasureOfContract(t *testing.T) {
 			contract = append(contract, string(event.Name()))
 		}
 	}
-	for kind := range erased.IDCounts {
+	for kind := range erasurelist.IDCounts {
 		contract = append(contract, string(kind))
 	}
 

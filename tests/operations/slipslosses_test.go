@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/sqlite"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/testkit/longrun"
 	. "tavolo/tests/systemtest"
 )
 
@@ -78,7 +78,7 @@ var partsOfEveryErasure = []string{
 func TestSlips_KnownLossesStayRepaired(t *testing.T) {
 	t.Parallel()
 
-	triesAll := *slipsDuration > 0 || *slipsProgram != "" || everycheck.Enabled()
+	triesAll := *slipsDuration > 0 || *slipsProgram != "" || longrun.Enabled()
 	for name, sequence := range knownLosses {
 		if !triesAll && slices.Contains(partsOfEveryErasure, name) {
 			continue

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/pkg/backup"
+	"tavolo/cmd/tavolo/backups/backupstore"
 	. "tavolo/tests/systemtest"
 )
 
@@ -22,7 +22,7 @@ func TestSlips_ReleasedBackupsAndListsRestore(t *testing.T) {
 			Unpack(t, "testdata/backups-"+version+".tar.gz", dir)
 			o.recordDir, o.keysDir = filepath.Join(dir, "record"), filepath.Join(dir, "keys")
 			o.settings = append(o.settings, "TAVOLO_FORGOTTEN="+filepath.Join(dir, "forgotten"))
-			names, err := backup.Read(o.recordDir).Names()
+			names, err := backupstore.Read(o.recordDir).Names()
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

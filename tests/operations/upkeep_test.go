@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/pkg/datadir"
-	"tavolo/services/tavolo/monitor"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/pkg/domain/italy"
 	. "tavolo/tests/systemtest"
 )
 

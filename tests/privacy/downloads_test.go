@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/privacy/audience"
+	"tavolo/pkg/privacy/audience"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 // expectDownloadsFitTheirReaders fetches every file of the routing table as people who may read all names on their

@@ -14,8 +14,8 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	gatewaysite "tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 // The test takes its pages from the routing table, so it covers a new form without a change here, if the meeting offers

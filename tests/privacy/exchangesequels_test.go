@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -55,7 +55,7 @@ func (g *preparedGroup) compareSequels(t *testing.T) {
 
 	var ids []string
 	for n, sequel := range Sequels() {
-		if everycheck.Enabled() || strings.Contains(sequel.Name, "ballot") {
+		if longrun.Enabled() || strings.Contains(sequel.Name, "ballot") {
 			ids = append(ids, servers[0].NewOutcome(n, g.people, nil).ID)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/catalogue"
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/text/catalogue"
 	. "tavolo/tests/systemtest"
 )
 

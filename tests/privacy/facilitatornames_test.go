@@ -8,12 +8,12 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 // handoutRoutes are the pages and files that a facilitator shows or hands to the group.

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	erasures "tavolo/internal/storage/erased"
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/datadir"
+	erasures "tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"

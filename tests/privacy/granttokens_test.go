@@ -11,16 +11,16 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/testkit/testclock"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 // These tests are about the tokens that carry a person's grant: a facilitator's in one group, or an evaluator's.

@@ -13,8 +13,8 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/minutes"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages/minutes"
 )
 
 // The tests of what the group itself reads of refused and erased names, and of erased texts (docs/rules/notes.md).

@@ -11,10 +11,10 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/wording/gaptext"
+	"tavolo/cmd/tavolo/backups/inventory"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/inventory"
 	. "tavolo/tests/systemtest"
 )
 
@@ -24,7 +24,7 @@ var anyName = AnyWordOf(append(slices.Clone(typedNames), newName)...)
 
 var (
 	isForPeople = regexp.MustCompile(`<html|<w:document|<office:document|<feed|BEGIN:VCALENDAR|^200 # `)
-	stableGap   = regexp.MustCompile(`candidate \d|` + regexp.QuoteMeta(gaptext.Waiting))
+	stableGap   = regexp.MustCompile(`candidate \d|` + regexp.QuoteMeta(placeholder.Waiting))
 )
 
 const waitsInItalian = "Il testo si vede quando"

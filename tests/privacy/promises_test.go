@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/text/catalogue"
 )
 
 // The first table of docs/rules/promises.md decides who may learn a secret. The tests read it from the document.

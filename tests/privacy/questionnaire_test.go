@@ -15,16 +15,16 @@ import (
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/query"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

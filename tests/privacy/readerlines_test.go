@@ -14,14 +14,14 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	gatewaysite "tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/pages"
 	. "tavolo/tests/systemtest"
+	"tavolo/web/pages"
 )
 
 const consentVote, doneAgreement = exchangeSession + ":assenso", exchangeSession + ":fatto"

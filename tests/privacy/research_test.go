@@ -14,9 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

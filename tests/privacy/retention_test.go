@@ -12,15 +12,15 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/terminal"
+	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/domain/workspace"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

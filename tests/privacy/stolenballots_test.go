@@ -5,9 +5,9 @@ import (
 	"encoding/hex"
 	"path/filepath"
 
+	"tavolo/cmd/tavolo/datadir"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
 	"tavolo/services/people"
 	. "tavolo/tests/systemtest"
 )

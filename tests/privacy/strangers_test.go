@@ -12,11 +12,11 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"tavolo/internal/testkit/testclock"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -11,9 +11,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/examples"
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/storage/natsfiles"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"

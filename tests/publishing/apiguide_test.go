@@ -19,17 +19,17 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/testkit/testclock"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
-var recordExamples = flag.Bool("record-examples", false, "write the requests of docs/api.md into pkg/apidoc/examples.json")
+var recordExamples = flag.Bool("record-examples", false, "write the requests of docs/api.md into services/gateway/apidoc/examples.json")
 
-const examplesFile = "../../pkg/apidoc/examples.json"
+const examplesFile = "../../services/gateway/apidoc/examples.json"
 
 type guideRequest struct {
 	Path    string          `json:"path"`

@@ -13,9 +13,9 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/testkit/testport"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/testkit/testport"
 	. "tavolo/tests/systemtest"
 )
 

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/testclock"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/testkit/testclock"
+	"tavolo/pkg/testkit/testclock"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
 )

@@ -20,10 +20,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -39,7 +39,7 @@ import (
 func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 	t.Parallel()
 
-	lives := everycheck.Choose(300, 1000)
+	lives := longrun.Choose(300, 1000)
 	votes := lives / 10
 	server := StartWithRoom(t)
 	server.Publish(true)
@@ -124,7 +124,7 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 func TestFeedReadersOfEachKindGetSameEntries(t *testing.T) {
 	t.Parallel()
 
-	readers := everycheck.Choose(8, 50)
+	readers := longrun.Choose(8, 50)
 	const votes = 12
 	const total = votes + 4
 	server := StartWithRoom(t)

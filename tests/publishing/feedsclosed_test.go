@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/pkg/bus/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 

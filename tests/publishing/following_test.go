@@ -15,9 +15,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/bus/call/apipath"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

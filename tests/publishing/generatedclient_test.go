@@ -5,9 +5,9 @@ import (
 
 	"connectrpc.com/connect"
 
+	"tavolo/cmd/tavolo/node"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

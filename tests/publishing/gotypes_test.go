@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

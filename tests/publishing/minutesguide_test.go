@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/cmd/tavolo/node"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

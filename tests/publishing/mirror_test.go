@@ -18,16 +18,16 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/testkit/testclock"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/site/doc"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

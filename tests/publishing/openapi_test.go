@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/testkit/testclock"
 	"tavolo/services/gateway/reply"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

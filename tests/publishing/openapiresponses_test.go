@@ -16,8 +16,8 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/bus/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 

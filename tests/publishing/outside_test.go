@@ -15,11 +15,11 @@ import (
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
-	"tavolo/internal/testkit/testport"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/natsconfig"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
-	"tavolo/services/tavolo/natsconfig"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/testkit/testport"
 	. "tavolo/tests/systemtest"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/testkit/testport"
+	"tavolo/cmd/tavolo/importer"
+	"tavolo/pkg/testkit/testport"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/importer"
 	. "tavolo/tests/systemtest"
 )
 

@@ -7,12 +7,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/figures/region"
-	"tavolo/pkg/figurefiles"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/formats/signedfigures"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -61,7 +61,7 @@ func TestPrivatePastStaysPrivateUntilPublished(t *testing.T) {
 	read := func(reader *Browser, path string) string { return reader.ExpectPage(path, nil, http.StatusOK) }
 	expect := func(word string, wantPublic bool) {
 		t.Helper()
-		file, err := figurefiles.Open(read(operator, region.FilePath(DSM)))
+		file, err := signedfigures.Open(read(operator, regioninbox.FilePath(DSM)))
 		if err != nil {
 			t.Fatalf("open the signed file: %v", err)
 		}

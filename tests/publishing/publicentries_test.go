@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/bus/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 

@@ -9,14 +9,14 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/wording/cautiontext"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/headlinetext"
+	"tavolo/cmd/tavolo/apiclient"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/wording/cautiontext"
+	"tavolo/pkg/wording/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/apiclient"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 

@@ -21,19 +21,19 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/paths"
-	"tavolo/internal/figures/region"
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/testkit/everycheck"
+	"tavolo/cmd/tavolo/importer"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/sampledata"
+	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/disclosure"
-	"tavolo/pkg/figurefiles"
-	"tavolo/pkg/sample"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/formats/signedfigures"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/readmodel/itempaths"
+	"tavolo/pkg/testkit/longrun"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/importer"
-	"tavolo/services/tavolo/node"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
@@ -45,11 +45,11 @@ type regionServer struct {
 }
 
 // twoYears returns five honest and tokenistic departments in 2025, of which the first three also worked in 2024.
-func twoYears() (groups []sample.Initiative, departments []string) {
-	for _, year := range []sample.Year{
+func twoYears() (groups []sampledata.Initiative, departments []string) {
+	for _, year := range []sampledata.Year{
 		{Calendar: 2024, Departments: 3, Decisions: 36}, {Calendar: 2025, Departments: 5, Decisions: 60},
 	} {
-		year.Seed, year.Roles, year.Practice = 1, sample.Survey, sample.HonestAndTokenistic
+		year.Seed, year.Roles, year.Practice = 1, sampledata.Survey, sampledata.HonestAndTokenistic
 		for _, group := range year.Make() {
 			group.ID = fmt.Sprint(group.ID, "-", year.Calendar)
 			for _, meeting := range group.Meetings {
@@ -64,7 +64,7 @@ func twoYears() (groups []sample.Initiative, departments []string) {
 	return groups, slices.Compact(departments)
 }
 
-func startRegionServer(t *testing.T, groups []sample.Initiative, departments []string) regionServer {
+func startRegionServer(t *testing.T, groups []sampledata.Initiative, departments []string) regionServer {
 	t.Helper()
 	server := StartServer(t, node.Options{AllowLoopback: true, Limits: WithoutRateLimits()})
 	nc, err := server.Node.Dial(bus.Operator)
@@ -72,7 +72,7 @@ func startRegionServer(t *testing.T, groups []sample.Initiative, departments []s
 		t.Fatal(err)
 	}
 
-	own := slices.DeleteFunc(slices.Clone(groups), func(g sample.Initiative) bool {
+	own := slices.DeleteFunc(slices.Clone(groups), func(g sampledata.Initiative) bool {
 		return !slices.Contains(departments, g.Workspace)
 	})
 	silent := &terminal.Terminal{Out: io.Discard, Err: io.Discard}
@@ -125,9 +125,9 @@ const wordsPattern = `<strong>((?:[a-z]+ ){6}[a-z]+)</strong>`
 func sendByHand(t *testing.T, from, to regionServer) (files []string) {
 	administrator := admit(from.NodeServer, apiv1.Grant_GRANT_ADMINISTER, from.departments...)
 	for i, id := range from.departments {
-		words := find(t, wordsPattern, administrator.ExpectPage("/w/"+id+"/figures", nil, http.StatusOK, region.FilePath(id)))
-		file := administrator.ExpectPage(region.FilePath(id), nil, http.StatusOK, "tavolo-figures/")
-		from.evaluator.ExpectPage(region.FilePath(id), nil, http.StatusForbidden)
+		words := find(t, wordsPattern, administrator.ExpectPage("/w/"+id+"/figures", nil, http.StatusOK, regioninbox.FilePath(id)))
+		file := administrator.ExpectPage(regioninbox.FilePath(id), nil, http.StatusOK, "tavolo-figures/")
+		from.evaluator.ExpectPage(regioninbox.FilePath(id), nil, http.StatusForbidden)
 		uploadFigures(t, from.evaluator, file, words, http.StatusUnprocessableEntity, "already has a department")
 
 		if i == 0 {
@@ -155,10 +155,10 @@ func sendByAddress(t *testing.T, from, to regionServer) (files []string) {
 
 		_, token, _ := strings.Cut(address, "#")
 		other := from.departments[(i+1)%len(from.departments)]
-		if response, _ := from.Get(token, region.FilePath(other)); response.StatusCode == http.StatusOK {
+		if response, _ := from.Get(token, regioninbox.FilePath(other)); response.StatusCode == http.StatusOK {
 			t.Errorf("the token of %s fetched the file of %s", id, other)
 		}
-		_, file := from.Get(token, region.FilePath(id))
+		_, file := from.Get(token, regioninbox.FilePath(id))
 		files = append(files, string(file))
 	}
 	return files
@@ -176,7 +176,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	)
 
 	periods := [][2]string{{"2024-01-01", "2024-12-31"}, {"", ""}, {"2025-01-01", "2025-12-31"}}
-	for _, days := range everycheck.Choose(periods[:2], periods) {
+	for _, days := range longrun.Choose(periods[:2], periods) {
 		query := "?place=nation&lang=en&from=" + days[0] + "&to=" + days[1]
 		for _, who := range []string{"users:strict", "users:broad"} {
 			period := periodOfDays(days[0], days[1], who)
@@ -200,14 +200,14 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	capital.evaluator.ExpectPage("/report?departments="+ids[4], nil, http.StatusOK, "Includes 1 department", "File of")
 
 	t.Run("the report without a server", func(t *testing.T) {
-		own := one.Operator().ExpectPage(region.FilePath(ids[0]), nil, http.StatusOK)
+		own := one.Operator().ExpectPage(regioninbox.FilePath(ids[0]), nil, http.StatusOK)
 		compareCommands(t, one, append(files, own))
 	})
 
 	t.Run("only readers of a whole department", func(t *testing.T) {
 		invitation := MustCallAs[apiv1.InvitationMade](capital.Operator(), &apiv1.InviteRequest{
 			Workspace: ids[0], Grant: apiv1.Grant_GRANT_TAKE_PART,
-			Initiative: groups[slices.IndexFunc(groups, func(g sample.Initiative) bool { return g.Workspace == ids[0] })].ID,
+			Initiative: groups[slices.IndexFunc(groups, func(g sampledata.Initiative) bool { return g.Workspace == ids[0] })].ID,
 		})
 		member := capital.Browser()
 		member.Enter(invitation.Secret, "Anna")
@@ -225,8 +225,8 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	capital.evaluator.ExpectPage("/received", url.Values{"do": {"remove-file"}, "who": {name}}, http.StatusOK, "!"+name)
 	capital.evaluator.ExpectPage("/report", nil, http.StatusOK, "Includes 3 departments on other machines")
 
-	version1 := string(ReadFile(t, "../../pkg/figurefiles/testdata/format1.txt"))
-	uploadFigures(t, capital.evaluator, version1, figurefiles.Words(strings.Split(version1, "\n")[1], "it"), http.StatusOK)
+	version1 := string(ReadFile(t, "../../pkg/formats/signedfigures/testdata/format1.txt"))
+	uploadFigures(t, capital.evaluator, version1, signedfigures.Words(strings.Split(version1, "\n")[1], "it"), http.StatusOK)
 	capital.evaluator.ExpectPage("/report", nil, http.StatusOK,
 		"Includes 3 departments", "2 departments on other machines are not counted here", "Dipartimento Nord", "are not known here")
 	capital.evaluator.ExpectPage("/territory", nil, http.StatusOK, "Dipartimento Nord", "File without matters")
@@ -282,7 +282,7 @@ func compareResponses(t *testing.T, one, three regionServer, period *apiv1.Evide
 			}
 			if list, ok := response.(*apiv1.ListHeadlinesResponse); ok {
 				for _, headline := range list.Headlines {
-					paths.WithholdSmall(headline.Path, disclosure.People)
+					itempaths.WithholdSmall(headline.Path, disclosure.People)
 				}
 			}
 			return response

@@ -11,15 +11,15 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/headlinetext"
-	"tavolo/pkg/sample"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/sampledata"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/testkit/testclock"
+	"tavolo/pkg/wording/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -30,11 +30,11 @@ import (
 func drawnDepartments(t *testing.T, seed uint64) regionServer {
 	t.Helper()
 
-	var groups []sample.Initiative
+	var groups []sampledata.Initiative
 	for yearsAgo := 1; yearsAgo <= 2; yearsAgo++ {
-		year := sample.Year{
+		year := sampledata.Year{
 			Calendar: testclock.Now().Year() - yearsAgo, Departments: 4 - yearsAgo, Decisions: 12 * (4 - yearsAgo), Seed: seed,
-			Roles: sample.Survey, Practice: sample.HonestAndTokenistic,
+			Roles: sampledata.Survey, Practice: sampledata.HonestAndTokenistic,
 		}
 		for _, group := range year.Make() {
 			group.ID = fmt.Sprint(group.ID, "-", year.Calendar)
@@ -96,7 +96,7 @@ func (s regionServer) rowsOf(address string) (rows []map[string]string) {
 func TestEveryCountIsTheSameOnAllPagesAndInTheirFiles(t *testing.T) {
 	t.Parallel()
 
-	for seed := range everycheck.Choose[uint64](1, 8) {
+	for seed := range longrun.Choose[uint64](1, 8) {
 		server := drawnDepartments(t, seed+1)
 		seen := map[string]bool{}
 		for _, yearsAgo := range []int{0, 1, 2} {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/testkit/testport"
+	"tavolo/pkg/testkit/testport"
 	. "tavolo/tests/systemtest"
 )
 

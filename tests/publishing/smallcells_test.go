@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/cmd/tavolo/terminal"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 

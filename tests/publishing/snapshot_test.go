@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"tavolo/examples"
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/pkg/bus/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 

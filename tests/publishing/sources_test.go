@@ -11,9 +11,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/formats/minutesfile"
+	"tavolo/pkg/testkit/testclock"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
@@ -70,7 +70,7 @@ func (s sourcesServer) auditExport(session string) string {
 
 func firstDecisionRoles(t *testing.T, response string) map[string]string {
 	t.Helper()
-	var a minutes.Answer
+	var a minutesfile.Answer
 	if err := json.Unmarshal([]byte(response), &a); err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/sample"
+	"tavolo/cmd/tavolo/sampledata"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -27,7 +27,7 @@ type evaluation struct {
 func TestTabs(t *testing.T) {
 	t.Parallel()
 
-	year := sample.Year{Calendar: 2025, Departments: 2, Decisions: 130, Seed: 1, Roles: sample.Survey, Practice: sample.Tokenistic}
+	year := sampledata.Year{Calendar: 2025, Departments: 2, Decisions: 130, Seed: 1, Roles: sampledata.Survey, Practice: sampledata.Tokenistic}
 	groups := year.Make()
 	ids := []string{groups[0].Workspace, groups[len(groups)-1].Workspace}
 	e := evaluation{regionServer: startRegionServer(t, groups, ids), audit: "/w/" + ids[0] + "/audit", group: groups[0].ID}

@@ -15,12 +15,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/everycheck"
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/testkit/longrun"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -61,7 +61,7 @@ func TestPublicTotalsCountThePublicLists(t *testing.T) {
 	}
 
 	occurred := map[string]bool{}
-	for seed := range everycheck.Choose[uint64](3, 20) {
+	for seed := range longrun.Choose[uint64](3, 20) {
 		department := drawnDepartment{t: t, random: rand.New(rand.NewPCG(seed, 8)), now: now}
 		department.Meeting = &bench.Meeting{Workspace: fmt.Sprint("dsm-", seed), Conn: conn}
 		server.Room = department.Meeting

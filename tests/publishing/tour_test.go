@@ -11,9 +11,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/cmd/tavolo/importer"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/importer"
 	. "tavolo/tests/systemtest"
 )
 

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"testing"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/sample"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/cmd/tavolo/sampledata"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -63,7 +63,7 @@ func TestPagesWarnOfLostVotesButNotOfFollowedAdvice(t *testing.T) {
 		own.evaluator.ExpectPage(page, nil, http.StatusOK, outvoted, "!"+withoutGroup)
 	}
 
-	groups := sample.Year{Calendar: testclock.Now().Year() - 1, Departments: 1, Decisions: 3, Seed: 1, Roles: sample.Survey}.Make()
+	groups := sampledata.Year{Calendar: testclock.Now().Year() - 1, Departments: 1, Decisions: 3, Seed: 1, Roles: sampledata.Survey}.Make()
 	capital := startRegionServer(t, groups, []string{groups[0].Workspace})
 	ExpectTexts(t, "signed file", sendByHand(t, own, capital)[0], "outvoted", "decided_alone")
 	capital.evaluator.ExpectPage("/territory", nil, http.StatusOK, outvoted, "!"+withoutGroup)

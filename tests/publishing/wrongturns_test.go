@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
@@ -12,7 +12,7 @@ func TestAPIGuide_WrongTurnsNameTheirCause(t *testing.T) {
 	t.Parallel()
 
 	blocks := apiGuide(t)
-	meeting, member := blocks[:blockWith(t, blocks, "PoseDecision")], blocks[blockWith(t, blocks, "AccountService/Enter")]
+	meeting, member := blocks[:blockWith(t, blocks, "PoseDecision")], blocks[blockWith(t, blocks, `"secret": "$INVITATION"`)]
 	wrongTurns := guideBlock{code: string(ReadFile(t, "testdata/wrong-turns.sh"))}
 
 	shell := shellBeside(t, StartServer(t, node.Options{}))

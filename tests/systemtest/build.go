@@ -14,9 +14,9 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/pkg/faults"
-	"tavolo/services/tavolo/docreader"
+	"tavolo/cmd/tavolo/sandbox"
+	"tavolo/pkg/testkit/diskfaults"
+	"tavolo/pkg/testkit/testclock"
 )
 
 // Main runs the tests of a package. Under another name, the test binary acts as a NATS server, or as the launcher of a
@@ -26,9 +26,9 @@ func Main(m *testing.M) {
 	case name == "nats-server":
 		natsServer()
 	case name == "watched":
-		fmt.Fprintln(os.Stderr, faults.Launch(os.Args[1:]))
-	case len(os.Args) == 2 && os.Args[1] == docreader.Subcommand:
-		if err := docreader.RunChild(os.Stdin, os.Stdout); err != nil {
+		fmt.Fprintln(os.Stderr, diskfaults.Launch(os.Args[1:]))
+	case len(os.Args) == 2 && os.Args[1] == sandbox.Subcommand:
+		if err := sandbox.RunChild(os.Stdin, os.Stdout); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
@@ -86,14 +86,14 @@ var buildProgram = sync.OnceValues(func() (string, error) {
 	}
 
 	path := filepath.Join(dir, "tavolo")
-	build := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", path, "./services/tavolo")
+	build := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", path, "./cmd/tavolo")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w\n%s", err, out)
 	}
 
 	// Go reuses a test's result until a folder that the test has read changes, and does not see what `go build` reads.
-	for _, sources := range []string{"services", "internal", "pkg"} {
+	for _, sources := range []string{"cmd", "web", "services", "pkg"} {
 		if err := filepath.WalkDir(filepath.Join(root, sources), skipNodeModules); err != nil {
 			return "", err
 		}

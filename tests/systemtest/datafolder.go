@@ -7,11 +7,11 @@ import (
 	"go.yaml.in/yaml/v3"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/storage/natsfiles"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/node"
 )
 
 // BackupFolders returns the paths of a data folder, of the two halves of its backup, and of its restored copy.

@@ -18,7 +18,7 @@ import (
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/live"
 	"tavolo/services/gateway/reply"
-	"tavolo/services/gateway/site/pages"
+	"tavolo/web/pages"
 )
 
 // This file takes its requests from the contract and the routing tables, so a test that reads everything covers a new

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/datadir"
+	"tavolo/cmd/tavolo/datadir"
 )
 
 // RunCommand runs tavolo, and returns its exit status and its output.

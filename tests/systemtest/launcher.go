@@ -16,9 +16,9 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/pkg/datadir"
-	"tavolo/services/tavolo/monitor"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/pkg/bus/call/apipath"
 )
 
 // UnprivilegedUID is the id of a user without any permissions.

@@ -5,15 +5,15 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/cmd/tavolo/bench"
+	"tavolo/cmd/tavolo/bench/benchhost"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/sealing"
+	"tavolo/pkg/privacy/sealing"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/benchhost"
-	"tavolo/services/tavolo/node"
 )
 
 // MeetingServer is a server with an open meeting.

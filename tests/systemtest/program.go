@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/minutes"
-	"tavolo/services/tavolo/node"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/formats/minutesfile"
 )
 
 // Program returns a command that runs tavolo.
@@ -60,7 +60,7 @@ func RunProgram(t *testing.T, args ...string) string {
 func NormalizeRoles(t *testing.T, raw string) string {
 	t.Helper()
 
-	var roles minutes.Answer
+	var roles minutesfile.Answer
 	if err := json.Unmarshal([]byte(raw), &roles); err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func NormalizeRoles(t *testing.T, raw string) string {
 		}
 	}
 
-	slices.SortFunc(roles.Decisions, func(x, y minutes.AnswerDecision) int {
+	slices.SortFunc(roles.Decisions, func(x, y minutesfile.AnswerDecision) int {
 		return strings.Compare(x.Initiative+x.Session+x.ID, y.Initiative+y.Session+y.ID)
 	})
 

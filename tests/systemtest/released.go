@@ -1,8 +1,8 @@
 package systemtest
 
 import (
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/pkg/datadir"
-	"tavolo/pkg/sqlite"
-	"tavolo/pkg/vault"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlite"
 	"tavolo/services/people"
 )
 

@@ -15,17 +15,17 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/cmd/tavolo/bench/benchhost"
+	"tavolo/cmd/tavolo/datadir"
+	"tavolo/cmd/tavolo/importer"
+	"tavolo/cmd/tavolo/monitor"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/tavolo/benchhost"
-	"tavolo/services/tavolo/importer"
-	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/node"
 )
 
 // TestServer is a running server and its log output.

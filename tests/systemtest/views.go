@@ -7,11 +7,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call/query"
+	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/tavolo/node"
 )
 
 // ViewsLateVariable holds a duration by which the views of every test server lag. It brings out a test that reads too

@@ -6,8 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -9,13 +9,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/wording/edition"
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/readmodel/evidence"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/outcomes/followup"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

@@ -12,12 +12,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/testkit/longrun"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -32,7 +32,7 @@ func TestDrawnStepsAgreeWithTheRules(t *testing.T) {
 	start.must(groupLink("secret"))
 
 	accepted := map[string]int{}
-	for seed := range everycheck.Choose[uint64](3000, 60_000) {
+	for seed := range longrun.Choose[uint64](3000, 60_000) {
 		d := &drawing{
 			evening: evening{start.clone(), t}, Rand: rand.New(rand.NewPCG(seed, 1)), id: d1, now: decidertest.Now,
 			accepted: accepted, hasLink: map[string]bool{"": true, "secret": true},

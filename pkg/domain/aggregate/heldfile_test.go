@@ -6,10 +6,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/multichoice"
+	"tavolo/pkg/readmodel/evidence"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -168,7 +168,7 @@ func TestFileThatRepeatsLotRaisesNoRole(t *testing.T) {
 	steps := []proto.Message{
 		pose,
 		&commandv1.WriteCharter{
-			Workspace: "dsm", Decision: d1, Lot: reason, LotHash: options.SeedHash(seed),
+			Workspace: "dsm", Decision: d1, Lot: reason, LotHash: multichoice.SeedHash(seed),
 			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Tie: eventv1.Tie_TIE_LOT}},
 		},
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{voter("u1"), voter("p1")}},

@@ -3,7 +3,7 @@ package aggregate
 import (
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/influence"
 	"tavolo/pkg/domain/item"

@@ -3,7 +3,7 @@ package aggregate
 import (
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

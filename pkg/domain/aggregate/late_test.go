@@ -7,10 +7,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/latechange"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -58,9 +58,9 @@ var (
 	takeBackFirst = &commandv1.TakeBackOutcome{Workspace: "dsm", Decision: d1}
 )
 
-func (e evening) lateKinds() (kinds []late.Kind) {
+func (e evening) lateKinds() (kinds []latechange.Kind) {
 	for _, agg := range e.aggregates {
-		var changes late.Changes
+		var changes latechange.Changes
 		switch agg.Kind {
 		case aggregate.Session:
 			changes = agg.Session.LateChanges
@@ -88,31 +88,31 @@ func TestEveryChangeAfterTheCloseIsMarked(t *testing.T) {
 	another.Decision = d2
 
 	for _, change := range []struct {
-		want late.Kind
+		want latechange.Kind
 		body proto.Message
 	}{
-		{late.Notes, paragraphOn("csm:i1", "a")},
-		{late.Attendance, &commandv1.CorrectAttendance{Workspace: "dsm", Session: "csm:s1", Present: []string{"u3"}}},
-		{late.ItemAdded, agendaOf("csm:i1", "csm:i2", "csm:i3")},
-		{late.ItemChanged, postponeFirst},
-		{late.ItemChanged, &commandv1.DescribeItem{Workspace: "dsm", Item: "csm:i1", Title: reason, InSession: "csm:s1"}},
-		{late.ItemRemoved, agendaOf("csm:i1")},
-		{late.OutcomeAdded, another},
-		{late.OutcomeChanged, changedTo(groupDecides)},
-		{late.OutcomeTakenBack, takeBackFirst},
-		{late.TaskAdded, taskOnFirst},
-		{late.TaskChanged, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: s1, Due: &today}},
-		{late.TaskDropped, &commandv1.EndTask{
+		{latechange.Notes, paragraphOn("csm:i1", "a")},
+		{latechange.Attendance, &commandv1.CorrectAttendance{Workspace: "dsm", Session: "csm:s1", Present: []string{"u3"}}},
+		{latechange.ItemAdded, agendaOf("csm:i1", "csm:i2", "csm:i3")},
+		{latechange.ItemChanged, postponeFirst},
+		{latechange.ItemChanged, &commandv1.DescribeItem{Workspace: "dsm", Item: "csm:i1", Title: reason, InSession: "csm:s1"}},
+		{latechange.ItemRemoved, agendaOf("csm:i1")},
+		{latechange.OutcomeAdded, another},
+		{latechange.OutcomeChanged, changedTo(groupDecides)},
+		{latechange.OutcomeTakenBack, takeBackFirst},
+		{latechange.TaskAdded, taskOnFirst},
+		{latechange.TaskChanged, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: s1, Due: &today}},
+		{latechange.TaskDropped, &commandv1.EndTask{
 			Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DROPPED, CorrectsMinutes: true,
 		}},
-		{late.Steps, report("csm:s1", notYet)},
+		{latechange.Steps, report("csm:s1", notYet)},
 	} {
 		e := closedEvening(t, secondItem, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i3"},
 			agendaOf("csm:i1", "csm:i2"), agreement(groupDecides), taskOnFirst)
 		delayed := evening{e.clone(), t}
 
 		e.must(change.body)
-		if d := cmp.Diff([]late.Kind{change.want}, e.lateKinds()); d != "" {
+		if d := cmp.Diff([]latechange.Kind{change.want}, e.lateKinds()); d != "" {
 			t.Errorf("late changes of %v (-want +got):\n%s", change.body, d)
 		}
 		if delayed.must(hoursAgo(2, change.body)); delayed.lateKinds() != nil {

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/session"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

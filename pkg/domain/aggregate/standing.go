@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/session"
 	eventv1 "tavolo/proto/tavolo/event/v1"

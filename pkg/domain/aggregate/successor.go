@@ -7,10 +7,10 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/latechange"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -97,7 +97,7 @@ func standAgain(vote *Aggregate, struck *eventv1.Event, load Load) (changes []Si
 
 	var replacedAt time.Time
 	for _, change := range vote.Decision.LateChanges {
-		if change.Kind == late.OutcomeReplaced {
+		if change.Kind == latechange.OutcomeReplaced {
 			replacedAt = change.At
 		}
 	}

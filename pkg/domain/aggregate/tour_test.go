@@ -6,8 +6,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider/decidertest"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/decider/decidertest"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -233,7 +233,7 @@ var tour = []proto.Message{
 	withBox(closeVoting, &commandv1.BoxWork{Drawn: &commandv1.Drawn{Box: "b1", Ballots: []*commandv1.DrawnBallot{{Choice: eventv1.Choice_CHOICE_FOR}}, TookPart: []string{"u1"}, Receipts: [][]byte{[]byte("r")}}}),
 	&commandv1.StrikeDecision{Workspace: "dsm", Decision: d1, Reason: reason},
 	pose,
-	&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_ONE, Tie: eventv1.Tie_TIE_LOT}}, Lot: reason, LotHash: options.SeedHash("u1"),
+	&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_ONE, Tie: eventv1.Tie_TIE_LOT}}, Lot: reason, LotHash: multichoice.SeedHash("u1"),
 		Options: []*commandv1.Option{{Id: "a", Title: reason}, {Id: "b", Title: reason}}},
 	openVoting,
 	&commandv1.CastBallots{Workspace: "dsm", Decision: d1, Ballots: []*eventv1.BallotCast{ballotFor("u1", "a"), ballotFor("p1", "b")}},

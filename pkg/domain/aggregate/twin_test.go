@@ -12,13 +12,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/testkit/longrun"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -29,7 +29,7 @@ func TestCorrectedEveningEqualsItsTwin(t *testing.T) {
 	t.Parallel()
 
 	results := map[string]int{}
-	for seed := range everycheck.Choose[uint64](600, 30_000) {
+	for seed := range longrun.Choose[uint64](600, 30_000) {
 		twins := drawTwins(t, seed)
 		twins.seed, twins.seen = seed, results
 		result := twins.play()

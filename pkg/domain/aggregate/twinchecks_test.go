@@ -7,8 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/readmodel/evidence"
 )
 
 // This file has what must hold of each correction that the twins make after the close.

@@ -14,11 +14,11 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/testkit/longrun"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -407,7 +407,7 @@ func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 		positions[i] = i
 	}
 
-	decidertest.Few(t, everycheck.Choose(40, 100), func(t *rapid.T) {
+	decidertest.Few(t, longrun.Choose(40, 100), func(t *rapid.T) {
 		ledger := newTestLedger()
 		for _, body := range tour[:rapid.SampledFrom(positions).Draw(t, "beginning")] {
 			ledger.check(t, proto.CloneOf(decidertest.Command(body)))

@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/readmodel/evidence"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -30,18 +30,18 @@ type Option struct {
 func AmongOptions(m eventv1.Method) bool { return optionMethods[m] != 0 }
 
 // optionMethods maps each voting method that chooses among options to its equivalent in package options.
-var optionMethods = map[eventv1.Method]options.Method{
-	eventv1.Method_METHOD_ONE:      options.One,
-	eventv1.Method_METHOD_APPROVAL: options.Approval,
-	eventv1.Method_METHOD_DOTS:     options.Dots,
-	eventv1.Method_METHOD_RANKED:   options.Ranked,
+var optionMethods = map[eventv1.Method]multichoice.Method{
+	eventv1.Method_METHOD_ONE:      multichoice.One,
+	eventv1.Method_METHOD_APPROVAL: multichoice.Approval,
+	eventv1.Method_METHOD_DOTS:     multichoice.Dots,
+	eventv1.Method_METHOD_RANKED:   multichoice.Ranked,
 }
 
 // OptionsRule converts the rule of a multi-option vote to the type that package options uses for counting. If r is nil,
 // as in imported minutes without a rule, it assumes approval voting.
-func OptionsRule(r *eventv1.Rule, optionCount int) options.Rule {
-	rule := options.Rule{
-		Method:    cmp.Or(optionMethods[r.GetMethod()], options.Approval),
+func OptionsRule(r *eventv1.Rule, optionCount int) multichoice.Rule {
+	rule := multichoice.Rule{
+		Method:    cmp.Or(optionMethods[r.GetMethod()], multichoice.Approval),
 		Options:   optionCount,
 		Places:    int(r.GetPlaces()),
 		Dots:      int(r.GetDots()),
@@ -50,7 +50,7 @@ func OptionsRule(r *eventv1.Rule, optionCount int) options.Rule {
 		Consent:   r.GetRequires(),
 	}
 	if f := r.GetMinSupport(); f != nil {
-		rule.MinSupport = options.Fraction{Num: int64(f.Numerator), Of: int64(f.Denominator)}
+		rule.MinSupport = multichoice.Fraction{Num: int64(f.Numerator), Of: int64(f.Denominator)}
 	}
 
 	return rule
@@ -152,7 +152,7 @@ func (s *State) checkSelection(selection *eventv1.Selection) (*eventv1.Selection
 		if mark.Option != NoneOfThese && s.optionIndex(mark.Option) < 0 {
 			return nil, decider.Refuse("decision/option-unknown", "option", mark.Option)
 		}
-		const maxRank = options.Most + 1 // the maximum number of options, plus NoneOfThese
+		const maxRank = multichoice.Most + 1 // the maximum number of options, plus NoneOfThese
 		isInRange := 1 <= mark.Number && mark.Number <= maxRank
 		if _, isRepeated := markValueByOption[mark.Option]; isRepeated || !isInRange {
 			return nil, decider.Refuse("decision/mark", "option", mark.Option)
@@ -165,7 +165,7 @@ func (s *State) checkSelection(selection *eventv1.Selection) (*eventv1.Selection
 	switch {
 	case len(markValueByOption) == 0:
 		return nil, decider.Refuse("decision/nothing-selected")
-	case rule.Method == options.Ranked:
+	case rule.Method == multichoice.Ranked:
 		// Close the gaps between ranks: 1, 3, 3 becomes 1, 2, 2.
 		ranks := slices.Compact(slices.Sorted(maps.Values(markValueByOption)))
 		for id, rank := range markValueByOption {
@@ -186,12 +186,12 @@ func (s *State) checkSelection(selection *eventv1.Selection) (*eventv1.Selection
 	return normalized, rule.Check(s.countableBallot(normalized, rule.Method))
 }
 
-func (s *State) countableBallot(selection *eventv1.Selection, method options.Method) options.Ballot {
-	ballot := options.Ballot{Marks: make([]int, len(s.Options)), Weight: 1}
+func (s *State) countableBallot(selection *eventv1.Selection, method multichoice.Method) multichoice.Ballot {
+	ballot := multichoice.Ballot{Marks: make([]int, len(s.Options)), Weight: 1}
 	for _, mark := range selection.GetMarks() {
 		if i := s.optionIndex(mark.Option); i >= 0 {
 			ballot.Marks[i] = int(mark.Number)
-		} else if method == options.Ranked {
+		} else if method == multichoice.Ranked {
 			ballot.None = int(mark.Number)
 		}
 	}
@@ -214,7 +214,7 @@ func (s *State) OptionIDs() []string {
 
 // OptionBallots returns the rule and the cast ballots of a choice among options, in the form that package options
 // counts. ballots[i] was cast by p.Voters[voterIndexes[i]].
-func (s *State) OptionBallots(p *Poll) (rule options.Rule, ballots []options.Ballot, voterIndexes []int) {
+func (s *State) OptionBallots(p *Poll) (rule multichoice.Rule, ballots []multichoice.Ballot, voterIndexes []int) {
 	rule = OptionsRule(s.Charter.GetRule(), len(s.Options))
 	for i, voter := range p.Voters {
 		if castBallot, hasBallot := s.Ballots[voter.Participant]; hasBallot {
@@ -230,20 +230,20 @@ func (s *State) OptionBallots(p *Poll) (rule options.Rule, ballots []options.Bal
 
 // OptionResult returns the scores and winners of a multi-option vote. It returns nil for a yes/no question. For a
 // secret vote it returns the stored result, because the ballots are not available.
-func (s *State) OptionResult() *options.Result {
+func (s *State) OptionResult() *multichoice.Result {
 	if len(s.Options) == 0 || s.secretOptionResult != nil {
 		return s.secretOptionResult
 	}
 	rule, ballots, _ := s.OptionBallots(s.Poll())
-	return options.Count(rule, ballots)
+	return multichoice.Count(rule, ballots)
 }
 
 // AdviceResult counts the non-binding advice on a choice among options as if it were a vote, with one ballot per
 // adviser. It includes only the advisers for whom isIncluded returns true.
-func (s *State) AdviceResult(isIncluded func(participant string) bool) *options.Result {
+func (s *State) AdviceResult(isIncluded func(participant string) bool) *multichoice.Result {
 	rule := OptionsRule(s.Charter.GetRule(), len(s.Options))
 	rule.Consent = nil // Consent lists the stakeholder groups that must approve a winner; advice needs no approval
-	var ballots []options.Ballot
+	var ballots []multichoice.Ballot
 	for _, e := range s.Electors {
 		advice, gaveAdvice := s.Advice[e.Participant]
 		if gaveAdvice && advice.Selection != nil && isIncluded(e.Participant) {
@@ -251,7 +251,7 @@ func (s *State) AdviceResult(isIncluded func(participant string) bool) *options.
 		}
 	}
 
-	return options.Count(rule, ballots)
+	return multichoice.Count(rule, ballots)
 }
 
 // OptionIDsAt returns the ids of the options at the given indexes in s.Options.
@@ -298,7 +298,7 @@ func (s *State) optionOutcome(p *Poll) Result {
 	return result
 }
 
-func hasUnanimousWinner(count *options.Result) bool {
+func hasUnanimousWinner(count *multichoice.Result) bool {
 	if !count.Adopted() || len(count.Winners) != 1 {
 		return false
 	}

@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -168,7 +168,7 @@ func (s *State) resultWithCorrectedBallot(voter string, claim *Claim) Result {
 	return recounted
 }
 
-func sameWinnersAndTies(a, b *options.Result) bool {
+func sameWinnersAndTies(a, b *multichoice.Result) bool {
 	return slices.Equal(a.Winners, b.Winners) && slices.Equal(a.Tied, b.Tied)
 }
 

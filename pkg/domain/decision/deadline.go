@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/italy"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -34,9 +34,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/disclosure"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -295,7 +295,7 @@ type State struct {
 	// hiding is nil unless the state comes from WithoutSides.
 	hiding *hiding
 	// secretOptionResult is the result of a secret choice among options, which cannot be recounted from Ballots.
-	secretOptionResult *options.Result
+	secretOptionResult *multichoice.Result
 	// secretClosingEvent is the event that closed a secret vote. Corrections keep it, and must not change its result.
 	secretClosingEvent *eventv1.VotingClosed
 }

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/power"
 	eventv1 "tavolo/proto/tavolo/event/v1"

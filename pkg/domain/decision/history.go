@@ -3,7 +3,7 @@ package decision
 import (
 	"slices"
 
-	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/domain/followup"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/followup"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

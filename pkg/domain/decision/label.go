@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/domain/followup"
 )
 
 // Label is the one word that screens show for an outcome (docs/rules/requests.md). Unlike Status, it tells what the

@@ -7,9 +7,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/latechange"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -22,7 +22,7 @@ const DaysToAnswerLate = 14
 
 // LateChange is a change to an outcome after the close of its meeting.
 type LateChange struct {
-	late.Change
+	latechange.Change
 	// Was is the outcome before it was changed or taken back, and otherwise nil.
 	Was *State
 	// restatement is nil unless the change is a correction.
@@ -62,7 +62,7 @@ func (s *State) isAnsweredOrImported() bool {
 // WasAgreed reports whether the outcome is an agreement, or was one before a correction. Another kind must not make
 // a denial disappear.
 func (s *State) WasAgreed() bool {
-	wasAgreement := func(c LateChange) bool { return c.Kind == late.OutcomeChanged && c.Was.IsAgreement() }
+	wasAgreement := func(c LateChange) bool { return c.Kind == latechange.OutcomeChanged && c.Was.IsAgreement() }
 	return s.IsAgreement() || s.hasOutcome() && (s.hasAnswersAsAgreement || slices.ContainsFunc(s.LateChanges, wasAgreement))
 }
 
@@ -205,8 +205,8 @@ func (s *State) StandAgain(sessionID string) []proto.Message {
 // evolveLate folds an event that carries the mark of a late change.
 func (s *State) evolveLate(f decider.Fact) {
 	old := *s
-	note := func(kind late.Kind, item string, was *State) {
-		change, _ := late.Of(f, kind, item)
+	note := func(kind latechange.Kind, item string, was *State) {
+		change, _ := latechange.Of(f, kind, item)
 		s.LateChanges = append(slices.Clip(old.LateChanges), LateChange{change, was, f.Event.GetDecisionCorrected().GetRestatement()})
 	}
 
@@ -220,15 +220,15 @@ func (s *State) evolveLate(f decider.Fact) {
 			if e.DecisionPosed.WithholdsTotals {
 				s.CorrectedTotals = eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
 			}
-			note(late.OutcomeReplaced, s.Item, nil)
+			note(latechange.OutcomeReplaced, s.Item, nil)
 		default:
-			note(late.OutcomeAdded, s.Item, nil)
+			note(latechange.OutcomeAdded, s.Item, nil)
 		}
 	case *eventv1.Event_DecisionCorrected:
 		s.Acts = old.Acts
-		note(late.OutcomeChanged, old.Item, old.onlyItsWording())
+		note(latechange.OutcomeChanged, old.Item, old.onlyItsWording())
 	case *eventv1.Event_DecisionStruck:
-		note(late.OutcomeTakenBack, old.Item, old.onlyItsWording())
+		note(latechange.OutcomeTakenBack, old.Item, old.onlyItsWording())
 	}
 }
 

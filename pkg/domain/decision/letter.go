@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/italy"
+	"tavolo/pkg/domain/italy"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

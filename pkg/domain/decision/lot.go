@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -88,12 +88,12 @@ func (s *State) drawWinners(c *commandv1.DrawLot, tied []string, winnerCount int
 		return slices.Clone(c.Drawn), nil
 	}
 
-	isSeedTrusted := s.isImported || bytes.Equal(options.SeedHash(c.Seed), s.Lot.Hash)
+	isSeedTrusted := s.isImported || bytes.Equal(multichoice.SeedHash(c.Seed), s.Lot.Hash)
 	if c.Seed == "" || !isSeedTrusted {
 		return nil, decider.Refuse("decision/lot-seed")
 	}
 
-	return options.LotOrder(c.Seed, tied)[:winnerCount], nil
+	return multichoice.LotOrder(c.Seed, tied)[:winnerCount], nil
 }
 
 // closeByDraw returns the events for a tied yes/no vote that a random draw ("lot") has decided. It records the outcome

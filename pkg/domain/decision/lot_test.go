@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -21,7 +21,7 @@ const seed = "f3Zk0"
 func lotOnDays() (*commandv1.WriteCharter, *eventv1.CharterWritten) {
 	rule := &eventv1.Rule{Method: byOne, Tie: eventv1.Tie_TIE_LOT}
 	command, written := writeDaysCharter(rule), daysCharter(rule)
-	command.Lot, command.LotHash = words, options.SeedHash(seed)
+	command.Lot, command.LotHash = words, multichoice.SeedHash(seed)
 	written.Lot, written.LotHash = sealed, command.LotHash
 	return command, written
 }
@@ -42,7 +42,7 @@ func TestDrawLot_RequiresTheCommittedSeed(t *testing.T) {
 	tied.When(closeVoting).Then(closedTied)
 	tied.When(&commandv1.DrawLot{Seed: seed}).Then() // no draw while voting is open
 
-	first := options.LotOrder(seed, []string{"sat", "mon"})[0]
+	first := multichoice.LotOrder(seed, []string{"sat", "mon"})[0]
 	drawn := &eventv1.LotDrawn{Seed: seed, Winners: []string{first}}
 	closed := tied.Given(closedTied)
 	closed.When(&commandv1.DrawLot{Seed: seed}).Then(drawn)
@@ -116,7 +116,7 @@ func TestDrawLot_KeepsOptionsAlreadyWon(t *testing.T) {
 		}
 
 		s.When(closeWithBallots(s, ballots...)).Then(closed)
-		s.Given(closed).When(&commandv1.DrawLot{Seed: seed}).Then(&eventv1.LotDrawn{Seed: seed, Winners: []string{"sat", options.LotOrder(seed, []string{"sun", "mon"})[0]}})
+		s.Given(closed).When(&commandv1.DrawLot{Seed: seed}).Then(&eventv1.LotDrawn{Seed: seed, Winners: []string{"sat", multichoice.LotOrder(seed, []string{"sun", "mon"})[0]}})
 	}
 }
 
@@ -126,7 +126,7 @@ func TestCorrectionKeepsLotOfSecretVote(t *testing.T) {
 
 	_, written := lotOnDays()
 	written.Charter.Secret, written.Charter.Boxed = true, true
-	drawn := options.LotOrder(seed, []string{"sat", "mon"})[0]
+	drawn := multichoice.LotOrder(seed, []string{"sat", "mon"})[0]
 	done := given(t, written, &eventv1.VotingOpened{Electors: voters(eleven...), Box: box, LotHash: written.LotHash},
 		&eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Tied: []string{"sat", "mon"}, Box: &eventv1.BoxOpened{Telling: outcomeOnly}},
 		&eventv1.LotDrawn{Seed: seed, Winners: []string{drawn}})
@@ -151,7 +151,7 @@ func tiedByLot(t *testing.T, opener *eventv1.Actor) decidertest.Scenario[decisio
 	t.Helper()
 
 	written := charter(&eventv1.Rule{Method: majority, Tie: eventv1.Tie_TIE_LOT})
-	written.Lot, written.LotHash, written.Charter.Due = sealed, options.SeedHash(seed), "2030-01-01"
+	written.Lot, written.LotHash, written.Charter.Due = sealed, multichoice.SeedHash(seed), "2030-01-01"
 	opened := open(voters("u1", "u2", "p1", "p2")...)
 	opened.LotHash = written.LotHash
 	voting := given(t, written).Given(

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // This file folds the stored events about paper codes, with which version 1 let people without a device vote in secret.

@@ -3,8 +3,8 @@ package decision
 import (
 	"slices"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/followup"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -279,19 +279,19 @@ func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
 	return totals
 }
 
-func (s *State) countOptions(ballots []*commandv1.DrawnBallot) *options.Result {
+func (s *State) countOptions(ballots []*commandv1.DrawnBallot) *multichoice.Result {
 	rule := OptionsRule(s.Charter.GetRule(), len(s.Options))
-	var optionBallots []options.Ballot
+	var optionBallots []multichoice.Ballot
 	for _, b := range ballots {
 		ballot := s.countableBallot(b.Selection, rule.Method)
 		ballot.Side = b.Constituency
 		optionBallots = append(optionBallots, ballot)
 	}
 
-	return options.Count(rule, optionBallots)
+	return multichoice.Count(rule, optionBallots)
 }
 
-func (s *State) optionTotals(result *options.Result) (votesPerOption []*eventv1.OptionFigure) {
+func (s *State) optionTotals(result *multichoice.Result) (votesPerOption []*eventv1.OptionFigure) {
 	if result == nil {
 		return nil
 	}
@@ -317,8 +317,8 @@ func (s *State) foldSecretResult(stored *eventv1.VotingClosed, f decider.Fact) {
 // resultFromOptionTotals rebuilds the result of a secret vote among options, whose ballots are not available.
 func (s *State) resultFromOptionTotals(
 	votesPerOption []*eventv1.OptionFigure, e *eventv1.VotingClosed, ballotCount int,
-) *options.Result {
-	result := &options.Result{Scores: make([]int64, len(s.Options)), Cast: int64(ballotCount)}
+) *multichoice.Result {
+	result := &multichoice.Result{Scores: make([]int64, len(s.Options)), Cast: int64(ballotCount)}
 	for _, entry := range votesPerOption {
 		if i := s.optionIndex(entry.Option); i >= 0 {
 			result.Scores[i] = int64(entry.Votes)

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/disclosure"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -118,9 +118,9 @@ func (s *State) leadInTotals(tally *eventv1.Tally, figures []*eventv1.OptionFigu
 	rule, fewestSupporters := OptionsRule(s.Charter.GetRule(), len(s.Options)), map[string]int{}
 	for _, figure := range figures {
 		switch votes := int(figure.Votes); {
-		case rule.Method == options.Ranked && rule.Places <= 1 && !rule.RunOff:
+		case rule.Method == multichoice.Ranked && rule.Places <= 1 && !rule.RunOff:
 			// Schulze's figure counts the options that were beaten, and no ballots.
-		case rule.Method == options.Dots && figure.Option != NoneOfThese:
+		case rule.Method == multichoice.Dots && figure.Option != NoneOfThese:
 			perVoter := max(1, cmp.Or(rule.DotsOnOne, rule.Dots))
 			fewestSupporters[figure.Option] = (votes + perVoter - 1) / perVoter
 		default:

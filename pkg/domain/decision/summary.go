@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/domain/followup"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

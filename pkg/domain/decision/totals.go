@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -3,7 +3,7 @@ package decision_test
 import (
 	"testing"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

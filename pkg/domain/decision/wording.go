@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/domain/followup"
 )
 
 // This file has what differs for the outcomes of a meeting that is written up later (docs/rules/writing-up.md).

@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // Privacy thresholds. A count below its threshold is hidden.

@@ -3,7 +3,7 @@ package disclosure
 import (
 	"slices"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // This file protects a table that is published repeatedly. Two releases that are each safe can, when compared, reveal

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/role"

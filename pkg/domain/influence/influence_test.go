@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/influence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"

@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/latechange"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -49,7 +49,7 @@ type Task struct {
 	// Copies of a task share these lists, so replace a list instead of modifying it.
 	others      []string
 	reviews     []TaskReview
-	lateChanges late.Changes
+	lateChanges latechange.Changes
 	// textKeys has the ids of the keys of the task's text and of its earlier wordings.
 	textKeys [][]byte
 	// agreed is nil until something happens to the task after its meeting.
@@ -60,7 +60,7 @@ type Task struct {
 func (t *Task) Others() []string { return t.others }
 
 // LateChanges returns the changes that facilitators made after the task's meeting had closed.
-func (t *Task) LateChanges() late.Changes { return t.lateChanges }
+func (t *Task) LateChanges() latechange.Changes { return t.lateChanges }
 
 // Open reports whether the task is still to be done.
 func (t *Task) Open() bool { return followup.IsOpenTask(t.End) }
@@ -268,9 +268,9 @@ func (s *State) givenBack(task *Task, participant string) *eventv1.TaskEnded {
 }
 
 func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
-	i, change := int(e.Number)-1, late.TaskChanged
+	i, change := int(e.Number)-1, latechange.TaskChanged
 	if i >= len(s.Tasks) {
-		i, change = len(s.Tasks), late.TaskAdded
+		i, change = len(s.Tasks), latechange.TaskAdded
 		s.Tasks = append(s.Tasks, Task{Number: e.Number, TakenAt: f.Event.OccurredAt.AsTime(), TakenIn: f.Commit})
 	}
 
@@ -329,7 +329,7 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 
 	task.End, task.EndedAt, task.wentWithOutcome = e.End, at, e.WithOutcome
 	if e.End == eventv1.TaskEnd_TASK_END_DROPPED {
-		task.lateChanges = task.lateChanges.With(f, late.TaskDropped, task.Item)
+		task.lateChanges = task.lateChanges.With(f, latechange.TaskDropped, task.Item)
 	}
 	if e.TakenBack {
 		task.Text, task.textKeys = decider.Words{}, nil

@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/latechange"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -47,7 +47,7 @@ func (s *State) AtClose(sessionID string, closedAt time.Time, closedSeq uint64) 
 
 func (s *State) evolveDescribed(edit *eventv1.ItemDescribed, f decider.Fact) {
 	title := f.SealedText("title", edit.Title)
-	s.LateChanges = s.LateChanges.With(f, late.ItemChanged, "")
+	s.LateChanges = s.LateChanges.With(f, latechange.ItemChanged, "")
 	replaced := Wording{
 		Title: s.Title, ProposedBy: s.ProposedBy, Until: f.Event.OccurredAt.AsTime(), minutes: s.Minutes, purpose: s.Purpose,
 		untilSeq: f.Seq,

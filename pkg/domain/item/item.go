@@ -22,9 +22,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/latechange"
 	"tavolo/pkg/domain/questionnaire"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -58,7 +58,7 @@ type State struct {
 	// Wordings lists the earlier wordings of the item's title, oldest first. It does not include the current title.
 	Wordings []Wording
 	// LateChanges has the changes of its description in the notebooks of closed meetings.
-	LateChanges late.Changes
+	LateChanges latechange.Changes
 	// Reason is the reason that was given when the item was last admitted or refused.
 	Reason decider.Words
 	// RefusedAt is when the item was last rejected for the agenda. The time and reason stay if it is accepted later.

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/questionnaire"
 	commandv1 "tavolo/proto/tavolo/command/v1"

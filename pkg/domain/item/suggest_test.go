@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/item"
 )
 

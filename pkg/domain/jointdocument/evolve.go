@@ -3,7 +3,7 @@ package jointdocument
 import (
 	"slices"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -5,8 +5,8 @@ import (
 	"math/big"
 	"testing"
 
-	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/domain/power"
+	"tavolo/pkg/testkit/longrun"
 )
 
 // Electorates that are too large for brute force, compared with a plain count and with the closed form.
@@ -86,7 +86,7 @@ func TestPowerBeyondBruteForceEqualsAPlainCount(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			for i := 0; i < len(g.Players); i += 1 + len(g.Players)/everycheck.Choose(2, 4) {
+			for i := 0; i < len(g.Players); i += 1 + len(g.Players)/longrun.Choose(2, 4) {
 				swings, shapley := countPlayerByPlayer(g, i)
 				if indices[i].Swings.Cmp(swings) != 0 || indices[i].Shapley.Cmp(shapley) != 0 {
 					t.Errorf("player %d: swings %s, Shapley-Shubik %s; want %s, %s",

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/questionnaire"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/questionnaire"
 	eventv1 "tavolo/proto/tavolo/event/v1"

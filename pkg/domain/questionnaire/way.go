@@ -1,7 +1,7 @@
 package questionnaire
 
 import (
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

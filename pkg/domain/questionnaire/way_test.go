@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/questionnaire"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -8,11 +8,11 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
+	"tavolo/pkg/testkit/longrun"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -34,15 +34,15 @@ func TestAnswerRaisesNoRole(t *testing.T) {
 
 	order := []role.Role{role.None, role.Other, role.Consultative, role.Decisive}
 	labelsSeen := map[decision.Label]bool{}
-	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 3), func(t *rapid.T) {
 		lastWord := rapid.SampledFrom([]string{"advice", "merit", "legality"}).Draw(t, "last word")
-		ledger := record(t, withChange(drawMinutes(t), func(_ *minutes.File, d *minutes.Decision) {
+		ledger := record(t, withChange(drawMinutes(t), func(_ *minutesfile.File, d *minutesfile.Decision) {
 			if d.Acts = nil; d.Charter == nil {
 				return
 			}
-			d.Charter.PrecommittedBy, d.Charter.Ratification = "", minutes.Ratification(lastWord)
+			d.Charter.PrecommittedBy, d.Charter.Ratification = "", minutesfile.Ratification(lastWord)
 			if lastWord == "advice" {
-				d.Charter.OnlyAdvises, d.Charter.Ratification = true, minutes.RatificationNone
+				d.Charter.OnlyAdvises, d.Charter.Ratification = true, minutesfile.RatificationNone
 			}
 		}))
 		unanswered := judgeByParty(ledger.caseAt(recordedAt))

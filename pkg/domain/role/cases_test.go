@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 )
 
 // example is a published example.
@@ -40,12 +40,12 @@ func examples(t *testing.T) []example {
 
 func (c example) judge(t *testing.T) (outcome string, byParty map[string]role.Judgement) {
 	t.Helper()
-	f, err := minutes.Parse(c.ID, c.Minutes)
+	f, err := minutesfile.Parse(c.ID, c.Minutes)
 	if err != nil {
 		t.Fatal(err)
 	}
 	judgedCase := caseOf(t, f)
-	return minutes.Word(judgedCase.Decision.Final()), judgeByParty(judgedCase)
+	return minutesfile.Word(judgedCase.Decision.Final()), judgeByParty(judgedCase)
 }
 
 func TestJudge_MatchesPublishedExamples(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/multichoice"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -34,7 +34,7 @@ const estimateSeed = 20260101
 
 func (c *Case) isMultiOption() bool { return len(c.Decision.Options) > 0 }
 
-func (c *Case) optionsRule() options.Rule {
+func (c *Case) optionsRule() multichoice.Rule {
 	return decision.OptionsRule(c.Decision.Charter.GetRule(), len(c.Decision.Options))
 }
 
@@ -43,7 +43,7 @@ func (c *Case) optionsRule() options.Rule {
 // is not nil, voters for whom it returns false are left out.
 func (c *Case) splitVoters(
 	voters []int, includes func(i int) bool,
-) (selected []options.Voter, others [][]options.Voter) {
+) (selected []multichoice.Voter, others [][]multichoice.Voter) {
 	_, blocByVoter := c.poll().Contract(c.blocs()...)
 	isSelectedBloc, positionByBloc := map[int]bool{}, map[int]int{}
 	for _, i := range voters {
@@ -55,7 +55,7 @@ func (c *Case) splitVoters(
 			continue
 		}
 
-		voter := options.Voter{Weight: int64(v.Weight), Side: v.CountsFor}
+		voter := multichoice.Voter{Weight: int64(v.Weight), Side: v.CountsFor}
 		if isSelectedBloc[blocByVoter[i]] {
 			selected = append(selected, voter)
 		} else {
@@ -68,7 +68,7 @@ func (c *Case) splitVoters(
 
 // addToGroup appends the voters v to the group with the given key, or starts a new group at the end of groups. index
 // maps each key to the position of its group, and is updated.
-func addToGroup[K comparable](groups [][]options.Voter, index map[K]int, key K, v ...options.Voter) [][]options.Voter {
+func addToGroup[K comparable](groups [][]multichoice.Voter, index map[K]int, key K, v ...multichoice.Voter) [][]multichoice.Voter {
 	if i, seen := index[key]; seen {
 		groups[i] = append(groups[i], v...)
 		return groups
@@ -87,7 +87,7 @@ func (c *Case) powerAmongOptions(voters []int) optionPower {
 // powerAmongConstituencies assumes that all other voters of the same constituency (stakeholder group) vote alike.
 func (c *Case) powerAmongConstituencies(voters []int) optionPower {
 	selectedVoters, otherBlocs := c.splitVoters(voters, nil)
-	var constituencies [][]options.Voter
+	var constituencies [][]multichoice.Voter
 	indexByConstituency := map[string]int{}
 	for _, bloc := range otherBlocs {
 		constituency := bloc[0].Side // a bloc counts for its first member's constituency
@@ -100,7 +100,7 @@ func (c *Case) powerAmongConstituencies(voters []int) optionPower {
 // computeJointPower returns the joint voting power of voters in a vote among several options. Each element of others is
 // a bloc that votes alike. If c.Stop is closed or c has used up its time budget (maxPowerSteps), it skips the
 // computation and marks the result as postponed.
-func (c *Case) computeJointPower(voters []options.Voter, others [][]options.Voter) optionPower {
+func (c *Case) computeJointPower(voters []multichoice.Voter, others [][]multichoice.Voter) optionPower {
 	rule := c.optionsRule()
 	voters, others = normalizeVoters(rule, voters, others)
 	key := fmt.Sprint(rule, voters, others)
@@ -119,7 +119,7 @@ func (c *Case) computeJointPower(voters []options.Voter, others [][]options.Vote
 	}
 
 	result := processVotingPowerCache.getOrCompute(key, func() optionPower {
-		votingPower, ok := options.PowerAmong(rule, voters, others, options.Seeded(estimateSeed))
+		votingPower, ok := multichoice.PowerAmong(rule, voters, others, multichoice.Seeded(estimateSeed))
 		if !ok { // even an estimate would take too long
 			return optionPower{steps: votingPower.Steps}
 		}
@@ -203,7 +203,7 @@ func (c *Case) pivotalityTakesLong() bool {
 	rule, ballots := c.optionsRule(), len(c.Decision.Ballots)
 	choiceCount := rule.Options + 1
 	alternativeBallots, costPerBallot := choiceCount, choiceCount
-	if rule.Method == options.Ranked {
+	if rule.Method == multichoice.Ranked {
 		alternativeBallots *= 1 + max(1, rule.Places) // the test also tries ranking each winner last
 		costPerBallot *= choiceCount                  // options are compared in pairs
 	}
@@ -216,9 +216,9 @@ func (c *Case) pivotalityTakesLong() bool {
 // voters then share one cache key and get the same result. Otherwise, 300 equal voters would need 300 separate
 // estimates.
 func normalizeVoters(
-	rule options.Rule, examined []options.Voter, others [][]options.Voter,
-) ([]options.Voter, [][]options.Voter) {
-	normalize := func(group []options.Voter) []options.Voter {
+	rule multichoice.Rule, examined []multichoice.Voter, others [][]multichoice.Voter,
+) ([]multichoice.Voter, [][]multichoice.Voter) {
+	normalize := func(group []multichoice.Voter) []multichoice.Voter {
 		group = slices.Clone(group)
 		if len(rule.Consent) == 0 { // no constituency has to consent, so membership does not matter
 			for i := range group {
@@ -234,11 +234,11 @@ func normalizeVoters(
 		others[i] = normalize(others[i])
 	}
 
-	slices.SortFunc(others, func(a, b []options.Voter) int { return slices.CompareFunc(a, b, byWeight) })
+	slices.SortFunc(others, func(a, b []multichoice.Voter) int { return slices.CompareFunc(a, b, byWeight) })
 	return normalize(examined), others
 }
 
-func byWeight(a, b options.Voter) int {
+func byWeight(a, b multichoice.Voter) int {
 	return cmp.Or(cmp.Compare(a.Weight, b.Weight), cmp.Compare(a.Side, b.Side))
 }
 
@@ -317,7 +317,7 @@ func (f *roleFacts) addMultiOptionPower(j *Judgement) {
 		return
 	}
 
-	if f.input.optionsRule().Method == options.Ranked {
+	if f.input.optionsRule().Method == multichoice.Ranked {
 		f.addFlag(PivotalUniform) // the test below does not try every ranking
 	}
 	if f.input.Hurried && !f.personOrGroup.Group && f.input.pivotalityTakesLong() {
@@ -335,7 +335,7 @@ func (f *roleFacts) isPivotalAmongOptions() bool {
 		isMember[i] = true
 	}
 	isMemberBallot := func(ballot int) bool { return isMember[voterByBallot[ballot]] }
-	return hadQuorum && options.Pivotal(countingRule, ballots, isMemberBallot)
+	return hadQuorum && multichoice.Pivotal(countingRule, ballots, isMemberBallot)
 }
 
 // successAmongOptions returns Strength.Success for a vote among options: "yes" if the person or group preferred the
@@ -361,14 +361,14 @@ func (f *roleFacts) winnersByOwnBallots() (ids []string, known bool) {
 
 	countingRule, ballots, voterByBallot := f.decision.OptionBallots(f.poll)
 	countingRule.Consent = nil // require no consent from other groups, because their ballots are left out
-	var memberBallots []options.Ballot
+	var memberBallots []multichoice.Ballot
 	for i, b := range ballots {
 		if slices.Contains(f.actualVoters, voterByBallot[i]) {
 			memberBallots = append(memberBallots, b)
 		}
 	}
 
-	memberResult := options.Count(countingRule, memberBallots)
+	memberResult := multichoice.Count(countingRule, memberBallots)
 	known = len(memberBallots) > 0 && len(memberResult.Tied) == 0
 	return sorted(f.decision.OptionIDsAt(memberResult.Winners)), known
 }

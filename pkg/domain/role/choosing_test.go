@@ -10,38 +10,38 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // The invariants of roles.md for random decisions among several options.
 
-func drawOptionMinutes(t *rapid.T) *minutes.File {
-	return withChange(drawMinutes(t), func(_ *minutes.File, d *minutes.Decision) {
+func drawOptionMinutes(t *rapid.T) *minutesfile.File {
+	return withChange(drawMinutes(t), func(_ *minutesfile.File, d *minutesfile.Decision) {
 		d.Options = nil
 		for i := range rapid.IntRange(2, 4).Draw(t, "options") {
-			d.Options = append(d.Options, minutes.Option{ID: "o" + strconv.Itoa(i)})
+			d.Options = append(d.Options, minutesfile.Option{ID: "o" + strconv.Itoa(i)})
 		}
 
 		original := d.Charter
-		d.Charter = &minutes.Charter{Rule: drawOptionsRule(t, d)}
+		d.Charter = &minutesfile.Charter{Rule: drawOptionsRule(t, d)}
 		if original != nil {
 			d.Charter.Ratification, d.Charter.PrecommittedBy, d.Charter.Electorate = original.Ratification, original.PrecommittedBy, original.Electorate
 		}
 
 		d.Tally, d.TallyByConstituency, d.ClaimedConsensus, d.ClaimedOutcome = nil, nil, false, ""
-		chosen := map[string]minutes.Elector{}
+		chosen := map[string]minutesfile.Elector{}
 		for i := range d.Electorate {
 			e := &d.Electorate[i]
-			if e.Standing == minutes.StandingVeto || e.Standing == minutes.StandingConsent {
-				e.Standing = minutes.StandingBindingVote
+			if e.Standing == minutesfile.StandingVeto || e.Standing == minutesfile.StandingConsent {
+				e.Standing = minutesfile.StandingBindingVote
 			}
 
 			e.Ballot, e.Advice, e.Cast = "", "", false
-			advises := e.Standing == minutes.StandingConsulted
+			advises := e.Standing == minutesfile.StandingConsulted
 			if !advises && (!e.Standing.HasVote() || !mayVote(e)) || chance(t, "no ballot", 1, 8) {
 				continue
 			}
@@ -63,31 +63,31 @@ func drawOptionMinutes(t *rapid.T) *minutes.File {
 		}
 
 		if votersAtOpening >= 2 && chance(t, "quorum", 1, 8) {
-			d.Charter.Rule.Quorum = &minutes.Quorum{Count: 2}
+			d.Charter.Rule.Quorum = &minutesfile.Quorum{Count: 2}
 		}
 	})
 }
 
 // votingBloc returns the same name for electors who vote as one.
-func votingBloc(e *minutes.Elector) string {
+func votingBloc(e *minutesfile.Elector) string {
 	if e.Proxy != nil && !e.Proxy.Instructed || e.Participant == "v0" || e.Mandate != "" {
 		return "one"
 	}
 	return e.Participant
 }
 
-func drawOptionsRule(t *rapid.T, d *minutes.Decision) *minutes.Rule {
-	r := &minutes.Rule{Tie: rapid.SampledFrom([]minutes.Tie{minutes.TieDefer, minutes.TieRunoff}).Draw(t, "tie"),
-		Method: rapid.SampledFrom([]minutes.Method{minutes.MethodOne, minutes.MethodOne, minutes.MethodOne, minutes.MethodApproval, minutes.MethodApproval, minutes.MethodDots, minutes.MethodRanked}).Draw(t, "method")}
+func drawOptionsRule(t *rapid.T, d *minutesfile.Decision) *minutesfile.Rule {
+	r := &minutesfile.Rule{Tie: rapid.SampledFrom([]minutesfile.Tie{minutesfile.TieDefer, minutesfile.TieRunoff}).Draw(t, "tie"),
+		Method: rapid.SampledFrom([]minutesfile.Method{minutesfile.MethodOne, minutesfile.MethodOne, minutesfile.MethodOne, minutesfile.MethodApproval, minutesfile.MethodApproval, minutesfile.MethodDots, minutesfile.MethodRanked}).Draw(t, "method")}
 	switch r.Method {
-	case minutes.MethodDots:
+	case minutesfile.MethodDots:
 		r.Dots, r.Most = 3, 2
-	case minutes.MethodRanked:
-		r.Count = rapid.SampledFrom([]minutes.Counting{"", minutes.CountIRV}).Draw(t, "count")
+	case minutesfile.MethodRanked:
+		r.Count = rapid.SampledFrom([]minutesfile.Counting{"", minutesfile.CountIRV}).Draw(t, "count")
 	}
 
 	if chance(t, "support", 1, 5) {
-		r.MinSupport = minutes.Fraction{Num: 1, Den: rapid.Int64Range(1, 3).Draw(t, "support of")}
+		r.MinSupport = minutesfile.Fraction{Num: 1, Den: rapid.Int64Range(1, 3).Draw(t, "support of")}
 	}
 	if r.Count == "" && chance(t, "places", 1, 6) {
 		r.Places = 2
@@ -96,33 +96,33 @@ func drawOptionsRule(t *rapid.T, d *minutes.Decision) *minutes.Rule {
 	return r
 }
 
-func drawSelection(t *rapid.T, d *minutes.Decision, e *minutes.Elector) {
-	ids := append(rapid.Permutation(d.Options).Draw(t, "order"), minutes.Option{ID: minutes.NoneOfThese})
+func drawSelection(t *rapid.T, d *minutesfile.Decision, e *minutesfile.Elector) {
+	ids := append(rapid.Permutation(d.Options).Draw(t, "order"), minutesfile.Option{ID: minutesfile.NoneOfThese})
 	switch d.Charter.Rule.Method {
-	case minutes.MethodRanked:
-		order := minutes.Ranking{{ids[0].ID}}
+	case minutesfile.MethodRanked:
+		order := minutesfile.Ranking{{ids[0].ID}}
 		if chance(t, "more", 2, 3) {
 			order = append(order, []string{ids[1].ID})
 		}
 		e.Ranking = &order
-	case minutes.MethodDots:
-		e.Choices = &minutes.Choices{ids[0].ID: 2, ids[1].ID: 1}
-	case minutes.MethodApproval:
-		e.Choices = &minutes.Choices{ids[0].ID: 1, ids[1].ID: 1}
+	case minutesfile.MethodDots:
+		e.Choices = &minutesfile.Choices{ids[0].ID: 2, ids[1].ID: 1}
+	case minutesfile.MethodApproval:
+		e.Choices = &minutesfile.Choices{ids[0].ID: 1, ids[1].ID: 1}
 	default:
-		e.Choices = &minutes.Choices{rapid.SampledFrom(ids).Draw(t, "one").ID: 1}
+		e.Choices = &minutesfile.Choices{rapid.SampledFrom(ids).Draw(t, "one").ID: 1}
 	}
 }
 
 // permuteOptions permutes the options on the ballots of each bloc. "None of these" stays as it is.
-func permuteOptions(t *rapid.T, f *minutes.File) *minutes.File {
-	return withChange(f, func(_ *minutes.File, d *minutes.Decision) {
+func permuteOptions(t *rapid.T, f *minutesfile.File) *minutesfile.File {
+	return withChange(f, func(_ *minutesfile.File, d *minutesfile.Decision) {
 		namesByBloc := map[string]map[string]string{}
 		for i := range d.Electorate {
 			e := &d.Electorate[i]
 			name := namesByBloc[votingBloc(e)]
 			if name == nil {
-				name = map[string]string{minutes.NoneOfThese: minutes.NoneOfThese}
+				name = map[string]string{minutesfile.NoneOfThese: minutesfile.NoneOfThese}
 				for n, o := range rapid.Permutation(d.Options).Draw(t, "exchanged") {
 					name[d.Options[n].ID] = o.ID
 				}
@@ -130,7 +130,7 @@ func permuteOptions(t *rapid.T, f *minutes.File) *minutes.File {
 			}
 
 			if e.Choices != nil {
-				choices := minutes.Choices{}
+				choices := minutesfile.Choices{}
 				for id, n := range *e.Choices {
 					choices[name[id]] = n
 				}
@@ -138,7 +138,7 @@ func permuteOptions(t *rapid.T, f *minutes.File) *minutes.File {
 			}
 
 			if e.Ranking != nil {
-				var order minutes.Ranking
+				var order minutesfile.Ranking
 				for _, place := range *e.Ranking {
 					order = append(order, []string{name[place[0]]})
 				}
@@ -168,7 +168,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 		requireSameJudgements(t, "what came later", before, judgeByParty(ledger.caseAt(instant)), formatJudgement, sameName)
 
 		// (c)
-		reordered := withChange(f, func(f *minutes.File, d *minutes.Decision) {
+		reordered := withChange(f, func(f *minutesfile.File, d *minutesfile.Decision) {
 			f.Participants = rapid.Permutation(f.Participants).Draw(t, "participants")
 			d.Electorate = rapid.Permutation(d.Electorate).Draw(t, "electorate")
 			d.Options = rapid.Permutation(d.Options).Draw(t, "options turned")
@@ -202,7 +202,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 				covered["decisive"]++
 				if !slices.ContainsFunc(p.Members, func(id string) bool {
 					_, cast := original.Decision.Ballots[id]
-					return cast || slices.ContainsFunc(f.Items[0].Decisions[0].Acts, func(a minutes.Act) bool { return a.Objector == id })
+					return cast || slices.ContainsFunc(f.Items[0].Decisions[0].Acts, func(a minutesfile.Act) bool { return a.Objector == id })
 				}) {
 					t.Fatalf("%s has no member who voted, want a role other than %s", p.Who, formatJudgement(j))
 				}
@@ -229,7 +229,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 
 // checkRemovingPowerlessVoter tests (g). It skips shares of the ballots cast, which are not monotone: a voter who leaves also
 // reduces the total.
-func checkRemovingPowerlessVoter(t *rapid.T, f *minutes.File, original *role.Case, byParty map[string]role.Judgement, covered map[string]int) {
+func checkRemovingPowerlessVoter(t *rapid.T, f *minutesfile.File, original *role.Case, byParty map[string]role.Judgement, covered map[string]int) {
 	d := f.Items[0].Decisions[0]
 	if d.Charter.Rule.MinSupport.Num > 0 || d.Charter.Rule.Quorum != nil {
 		return

@@ -9,19 +9,19 @@ import (
 
 	"pgregory.net/rapid"
 
-	"tavolo/internal/outcomes/outcomesummary"
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/internal/wording/roletext"
-	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
+	"tavolo/pkg/readmodel/outcomesummary"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/text/catalogue"
+	"tavolo/pkg/wording/roletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// The sentences of internal/wording/roletext are tested here, because the cases of the rules are.
+// The sentences of pkg/wording/roletext are tested here, because the cases of the rules are.
 
-// notFromMinutes need a meeting held in Tavolo, the table of people, or a member's view. The tests of internal/wording/roletext have them.
+// notFromMinutes need a meeting held in Tavolo, the table of people, or a member's view. The tests of pkg/wording/roletext have them.
 var notFromMinutes = []string{
 	"page/part-they-asked-again", "page/part-they-questioned-before", "page/part-they-not-at-meeting",
 	"page/part-they-excused", "page/part-they-not-in-room", "page/part-they-advice-unused",
@@ -53,7 +53,7 @@ func TestExplanationsAreTrueOfTheRecord(t *testing.T) {
 		check(worked.name, reasonCase(t, i))
 	}
 	for seed := range 15000 {
-		if seed >= everycheck.Choose(1500, 15000) && !slices.Contains(rareSeeds, seed) {
+		if seed >= longrun.Choose(1500, 15000) && !slices.Contains(rareSeeds, seed) {
 			continue
 		}
 		f := rapid.Custom(drawAnyWay).Example(seed)
@@ -111,7 +111,7 @@ func explanationOf(c *role.Case, party role.Party, j role.Judgement) []string {
 }
 
 // drawAnyWay adds agreements, outside decisions, opinions and answers to the votes of the invariants.
-func drawAnyWay(t *rapid.T) *minutes.File {
+func drawAnyWay(t *rapid.T) *minutesfile.File {
 	if chance(t, "options", 1, 10) {
 		return drawOptionMinutes(t)
 	}
@@ -120,35 +120,35 @@ func drawAnyWay(t *rapid.T) *minutes.File {
 	d := &f.Items[0].Decisions[0]
 	switch rapid.SampledFrom([]string{"vote", "agreement", "vote", "agreement", "elsewhere"}).Draw(t, "way") {
 	case "agreement":
-		withoutBallots(d, &minutes.Rule{Method: minutes.MethodAgreement}, minutes.StandingConsent)
+		withoutBallots(d, &minutesfile.Rule{Method: minutesfile.MethodAgreement}, minutesfile.StandingConsent)
 		d.Electorate[0].Present, d.Electorate[1].Present = true, true
 		drawRequest(t, d)
 	case "elsewhere":
-		rule := &minutes.Rule{Method: minutes.MethodElsewhere, ByManagement: rapid.Bool().Draw(t, "management")}
-		withoutBallots(d, rule, rapid.SampledFrom([]minutes.Standing{minutes.StandingConsulted, minutes.StandingInformed}).Draw(t, "heard"))
+		rule := &minutesfile.Rule{Method: minutesfile.MethodElsewhere, ByManagement: rapid.Bool().Draw(t, "management")}
+		withoutBallots(d, rule, rapid.SampledFrom([]minutesfile.Standing{minutesfile.StandingConsulted, minutesfile.StandingInformed}).Draw(t, "heard"))
 		d.Acts = nil
 	}
 	return f
 }
 
-func withoutBallots(d *minutes.Decision, rule *minutes.Rule, standing minutes.Standing) {
-	*d = minutes.Decision{ID: d.ID, Charter: &minutes.Charter{Rule: rule}, Electorate: d.Electorate, Acts: d.Acts}
-	d.Acts = slices.DeleteFunc(d.Acts, func(a minutes.Act) bool { return a.Objector != "" })
-	d.Electorate = slices.DeleteFunc(d.Electorate, func(e minutes.Elector) bool { return e.Participant[0] == 'b' })
+func withoutBallots(d *minutesfile.Decision, rule *minutesfile.Rule, standing minutesfile.Standing) {
+	*d = minutesfile.Decision{ID: d.ID, Charter: &minutesfile.Charter{Rule: rule}, Electorate: d.Electorate, Acts: d.Acts}
+	d.Acts = slices.DeleteFunc(d.Acts, func(a minutesfile.Act) bool { return a.Objector != "" })
+	d.Electorate = slices.DeleteFunc(d.Electorate, func(e minutesfile.Elector) bool { return e.Participant[0] == 'b' })
 	for i, e := range d.Electorate {
-		d.Electorate[i] = minutes.Elector{Participant: e.Participant, Standing: standing, Weight: 1, Present: e.Present}
+		d.Electorate[i] = minutesfile.Elector{Participant: e.Participant, Standing: standing, Weight: 1, Present: e.Present}
 	}
 }
 
-func drawRequest(t *rapid.T, d *minutes.Decision) {
+func drawRequest(t *rapid.T, d *minutesfile.Decision) {
 	switch rapid.SampledFrom([]string{"", "request", "opinion", "legality"}).Draw(t, "kind") {
 	case "":
 		return
 	case "legality":
-		d.Charter.Ratification = minutes.RatificationLegality
+		d.Charter.Ratification = minutesfile.RatificationLegality
 		return
 	case "request":
-		d.Charter.Ratification = minutes.RatificationMerit
+		d.Charter.Ratification = minutesfile.RatificationMerit
 	case "opinion":
 		d.Charter.OnlyAdvises = true
 	}
@@ -160,9 +160,9 @@ func drawRequest(t *rapid.T, d *minutes.Decision) {
 	same, at := step != "no", sessionEnd.AddDate(0, 0, 3)
 	d.Charter.OpenQuestion = d.Charter.OnlyAdvises && step == "answered"
 	if step == "called off" {
-		d.Acts = []minutes.Act{{Kind: minutes.ActCalledOff, At: at, WrittenAt: at}}
+		d.Acts = []minutesfile.Act{{Kind: minutesfile.ActCalledOff, At: at, WrittenAt: at}}
 	} else if step != "" {
-		d.Acts = []minutes.Act{{Kind: minutes.ActFinalAct, By: "dir", SameAsOutcome: &same, InPart: step == "part", At: at}}
+		d.Acts = []minutesfile.Act{{Kind: minutesfile.ActFinalAct, By: "dir", SameAsOutcome: &same, InPart: step == "part", At: at}}
 	}
 }
 

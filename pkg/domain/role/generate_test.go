@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 )
 
 // Random minutes: one session, one item, one decision, and two to seven voters under any rule, with proxies,
@@ -20,16 +20,16 @@ var (
 	sessionEnd   = sessionStart.Add(2 * time.Hour)
 )
 
-func drawMinutes(t *rapid.T) *minutes.File {
-	f := &minutes.File{Format: minutes.Format, Department: minutes.Department{ID: "dsm"}, Initiative: minutes.Initiative{ID: "csm"},
-		Session: minutes.Session{ID: "s1", OpenedAt: sessionStart, ClosedAt: sessionEnd}}
-	d := minutes.Decision{ID: "d1"}
+func drawMinutes(t *rapid.T) *minutesfile.File {
+	f := &minutesfile.File{Format: minutesfile.Format, Department: minutesfile.Department{ID: "dsm"}, Initiative: minutesfile.Initiative{ID: "csm"},
+		Session: minutesfile.Session{ID: "s1", OpenedAt: sessionStart, ClosedAt: sessionEnd}}
+	d := minutesfile.Decision{ID: "d1"}
 	d.Electorate = drawVoters(t, f)
 	bystanders := drawBystanders(t, f, &d)
-	d.Charter = &minutes.Charter{Rule: drawRule(t, f, d.Electorate)}
+	d.Charter = &minutesfile.Charter{Rule: drawRule(t, f, d.Electorate)}
 
 	if chance(t, "formal", 1, 5) {
-		d.Charter.Ratification = rapid.SampledFrom([]minutes.Ratification{minutes.RatificationNone, minutes.RatificationLegality, minutes.RatificationMerit}).Draw(t, "ratification")
+		d.Charter.Ratification = rapid.SampledFrom([]minutesfile.Ratification{minutesfile.RatificationNone, minutesfile.RatificationLegality, minutesfile.RatificationMerit}).Draw(t, "ratification")
 	}
 	if chance(t, "bound", 1, 8) {
 		d.Charter.PrecommittedBy = "dir"
@@ -39,10 +39,10 @@ func drawMinutes(t *rapid.T) *minutes.File {
 	case chance(t, "no charter", 1, 25):
 		d.Charter = nil
 		drawBallots(t, &d)
-	case chance(t, "secret", 1, 12) && len(d.Charter.Rule.Veto)+len(d.Charter.Rule.RequiresFor) == 0 && d.Charter.Rule.MinMembersFor == 0 && d.Charter.Rule.Method != minutes.MethodSole:
+	case chance(t, "secret", 1, 12) && len(d.Charter.Rule.Veto)+len(d.Charter.Rule.RequiresFor) == 0 && d.Charter.Rule.MinMembersFor == 0 && d.Charter.Rule.Method != minutesfile.MethodSole:
 		drawSecretBallots(t, f, &d)
 	case chance(t, "claimed", 1, 25):
-		d.ClaimedConsensus, d.ClaimedOutcome = true, minutes.OutcomeAdopted
+		d.ClaimedConsensus, d.ClaimedOutcome = true, minutesfile.OutcomeAdopted
 	default:
 		drawBallots(t, &d)
 	}
@@ -50,7 +50,7 @@ func drawMinutes(t *rapid.T) *minutes.File {
 	drawMovements(t, &d)
 	d.Electorate = append(d.Electorate, bystanders...)
 	d.Acts = drawActs(t, d.Electorate)
-	f.Items = []minutes.Item{{ID: "i1", ProposedBy: rapid.SampledFrom([]string{"", "v0", "dir"}).Draw(t, "proposer"), Contributions: drawContributions(t, f), Decisions: []minutes.Decision{d}}}
+	f.Items = []minutesfile.Item{{ID: "i1", ProposedBy: rapid.SampledFrom([]string{"", "v0", "dir"}).Draw(t, "proposer"), Contributions: drawContributions(t, f), Decisions: []minutesfile.Decision{d}}}
 
 	return f
 }
@@ -64,18 +64,18 @@ func chance(t *rapid.T, label string, favourable, total int) bool {
 	return rapid.SampledFrom(odds).Draw(t, label)
 }
 
-func drawParticipant(t *rapid.T, f *minutes.File, id string) {
-	p := minutes.Participant{ID: id, Constituency: rapid.SampledFrom([]minutes.Constituency{"user", "user", "professional", "professional", "family", "psw", "association"}).Draw(t, "constituency")}
+func drawParticipant(t *rapid.T, f *minutesfile.File, id string) {
+	p := minutesfile.Participant{ID: id, Constituency: rapid.SampledFrom([]minutesfile.Constituency{"user", "user", "professional", "professional", "family", "psw", "association"}).Draw(t, "constituency")}
 	p.EmployedByDepartment = p.Constituency == "psw" || chance(t, "employed", 1, 8)
 	f.Participants = append(f.Participants, p)
 }
 
-func drawVoters(t *rapid.T, f *minutes.File) []minutes.Elector {
+func drawVoters(t *rapid.T, f *minutesfile.File) []minutesfile.Elector {
 	n := rapid.SampledFrom([]int{2, 3, 3, 4, 4, 5, 5, 6, 7}).Draw(t, "voters")
 	equal := rapid.Bool().Draw(t, "equal")
-	var electors []minutes.Elector
+	var electors []minutesfile.Elector
 	for i := range n {
-		e := minutes.Elector{Participant: fmt.Sprint("v", i), Standing: minutes.StandingBindingVote, Weight: 1, Present: true}
+		e := minutesfile.Elector{Participant: fmt.Sprint("v", i), Standing: minutesfile.StandingBindingVote, Weight: 1, Present: true}
 		drawParticipant(t, f, e.Participant)
 
 		if !equal {
@@ -86,11 +86,11 @@ func drawVoters(t *rapid.T, f *minutes.File) []minutes.Elector {
 		case "away":
 			e.Present = false
 		case "veto":
-			e.Standing = minutes.StandingVeto
+			e.Standing = minutesfile.StandingVeto
 		case "delegated":
-			e.Standing = minutes.StandingDelegated
+			e.Standing = minutesfile.StandingDelegated
 		case "consent":
-			e.Standing = minutes.StandingConsent
+			e.Standing = minutesfile.StandingConsent
 		case "recused":
 			e.Recused = i > 0
 		case "m1":
@@ -104,7 +104,7 @@ func drawVoters(t *rapid.T, f *minutes.File) []minutes.Elector {
 
 	for i := range electors {
 		if e := &electors[i]; i > 0 && !e.Recused && chance(t, "proxy", 1, 10) && electors[0].Present && electors[0].Proxy == nil {
-			e.Proxy = &minutes.Proxy{To: "v0", Instructed: rapid.Bool().Draw(t, "instructed")}
+			e.Proxy = &minutesfile.Proxy{To: "v0", Instructed: rapid.Bool().Draw(t, "instructed")}
 		}
 	}
 
@@ -113,17 +113,17 @@ func drawVoters(t *rapid.T, f *minutes.File) []minutes.Elector {
 
 // drawMovements has people come and go during the vote, under a charter with an electorate rule. People whom the voting rule
 // names or counts are present from the start; otherwise the vote could not open.
-func drawMovements(t *rapid.T, d *minutes.Decision) {
+func drawMovements(t *rapid.T, d *minutesfile.Decision) {
 	if d.Charter == nil || !chance(t, "people come and go", 1, 2) {
 		return
 	}
 
 	r := d.Charter.Rule
-	d.Charter.Electorate = rapid.SampledFrom([]minutes.ElectorateRule{minutes.ElectorateHere, minutes.ElectorateGroup, minutes.ElectorateListed}).Draw(t, "who has a vote")
+	d.Charter.Electorate = rapid.SampledFrom([]minutesfile.ElectorateRule{minutesfile.ElectorateHere, minutesfile.ElectorateGroup, minutesfile.ElectorateListed}).Draw(t, "who has a vote")
 
-	namesNoVoters := r.Quorum == nil && len(r.Constituencies)+len(r.Veto)+len(r.RequiresFor) == 0 && r.MinMembersFor == 0 && r.Chair == "" && r.Holder == "" && r.Threshold.Kind != minutes.ThresholdVotes
-	if d.Charter.Electorate == minutes.ElectorateHere && !namesNoVoters {
-		d.Charter.Electorate = minutes.ElectorateGroup
+	namesNoVoters := r.Quorum == nil && len(r.Constituencies)+len(r.Veto)+len(r.RequiresFor) == 0 && r.MinMembersFor == 0 && r.Chair == "" && r.Holder == "" && r.Threshold.Kind != minutesfile.ThresholdVotes
+	if d.Charter.Electorate == minutesfile.ElectorateHere && !namesNoVoters {
+		d.Charter.Electorate = minutesfile.ElectorateGroup
 	}
 
 	for i := range d.Electorate {
@@ -133,39 +133,39 @@ func drawMovements(t *rapid.T, d *minutes.Decision) {
 	}
 }
 
-func drawBystanders(t *rapid.T, f *minutes.File, d *minutes.Decision) []minutes.Elector {
-	var bystanders []minutes.Elector
+func drawBystanders(t *rapid.T, f *minutesfile.File, d *minutesfile.Decision) []minutesfile.Elector {
+	var bystanders []minutesfile.Elector
 	for i := range rapid.SampledFrom([]int{0, 1, 2, 3}).Draw(t, "bystanders") {
-		e := minutes.Elector{Participant: fmt.Sprint("b", i), Weight: 1, Present: rapid.Bool().Draw(t, "present"),
-			Standing: rapid.SampledFrom([]minutes.Standing{minutes.StandingConsulted, minutes.StandingConsulted, minutes.StandingInformed, minutes.StandingNone}).Draw(t, "standing")}
+		e := minutesfile.Elector{Participant: fmt.Sprint("b", i), Weight: 1, Present: rapid.Bool().Draw(t, "present"),
+			Standing: rapid.SampledFrom([]minutesfile.Standing{minutesfile.StandingConsulted, minutesfile.StandingConsulted, minutesfile.StandingInformed, minutesfile.StandingNone}).Draw(t, "standing")}
 		drawParticipant(t, f, e.Participant)
-		if e.Standing == minutes.StandingConsulted {
-			e.Advice = rapid.SampledFrom([]minutes.Choice{"", minutes.ChoiceFor, minutes.ChoiceAgainst, minutes.ChoiceAbstain}).Draw(t, "advice")
+		if e.Standing == minutesfile.StandingConsulted {
+			e.Advice = rapid.SampledFrom([]minutesfile.Choice{"", minutesfile.ChoiceFor, minutesfile.ChoiceAgainst, minutesfile.ChoiceAbstain}).Draw(t, "advice")
 		}
 		bystanders = append(bystanders, e)
 	}
 
-	f.Participants = append(f.Participants, minutes.Participant{ID: "dir", Constituency: "director"})
+	f.Participants = append(f.Participants, minutesfile.Participant{ID: "dir", Constituency: "director"})
 	return bystanders
 }
 
-func drawThreshold(t *rapid.T, totalWeight int64) minutes.Threshold {
+func drawThreshold(t *rapid.T, totalWeight int64) minutesfile.Threshold {
 	switch rapid.SampledFrom([]string{"majority", "majority", "share", "votes"}).Draw(t, "threshold") {
 	case "share":
 		den := rapid.SampledFrom([]int64{2, 3, 4, 5}).Draw(t, "den")
-		return minutes.Threshold{Kind: minutes.ThresholdFraction, Fraction: minutes.Fraction{Num: rapid.Int64Range(1, den).Draw(t, "num"), Den: den}}
+		return minutesfile.Threshold{Kind: minutesfile.ThresholdFraction, Fraction: minutesfile.Fraction{Num: rapid.Int64Range(1, den).Draw(t, "num"), Den: den}}
 	case "votes":
-		return minutes.Threshold{Kind: minutes.ThresholdVotes, Votes: rapid.Int64Range(1, totalWeight).Draw(t, "votes")}
+		return minutesfile.Threshold{Kind: minutesfile.ThresholdVotes, Votes: rapid.Int64Range(1, totalWeight).Draw(t, "votes")}
 	}
 
-	return minutes.Majority
+	return minutesfile.Majority
 }
 
-func drawRule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule {
-	base := rapid.SampledFrom([]minutes.Base{minutes.BaseCast, minutes.BaseCast, minutes.BasePresent, minutes.BaseMembers})
-	heads, weight := map[minutes.Constituency]int64{}, map[minutes.Constituency]int64{}
+func drawRule(t *rapid.T, f *minutesfile.File, electors []minutesfile.Elector) *minutesfile.Rule {
+	base := rapid.SampledFrom([]minutesfile.Base{minutesfile.BaseCast, minutesfile.BaseCast, minutesfile.BasePresent, minutesfile.BaseMembers})
+	heads, weight := map[minutesfile.Constituency]int64{}, map[minutesfile.Constituency]int64{}
 	var ids []string
-	var codes []minutes.Constituency
+	var codes []minutesfile.Constituency
 	totalWeight := int64(0)
 
 	for i, e := range electors {
@@ -181,18 +181,18 @@ func drawRule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.
 		totalWeight += e.Weight
 	}
 
-	r := &minutes.Rule{Method: rapid.SampledFrom([]minutes.Method{minutes.MethodMajority, minutes.MethodMajority, minutes.MethodMajority, minutes.MethodMajority, minutes.MethodConstituencies, minutes.MethodConstituencies, minutes.MethodUnanimity, minutes.MethodConsent, minutes.MethodSole}).Draw(t, "method")}
+	r := &minutesfile.Rule{Method: rapid.SampledFrom([]minutesfile.Method{minutesfile.MethodMajority, minutesfile.MethodMajority, minutesfile.MethodMajority, minutesfile.MethodMajority, minutesfile.MethodConstituencies, minutesfile.MethodConstituencies, minutesfile.MethodUnanimity, minutesfile.MethodConsent, minutesfile.MethodSole}).Draw(t, "method")}
 	switch r.Method {
-	case minutes.MethodSole:
+	case minutesfile.MethodSole:
 		r.Holder = rapid.SampledFrom(ids).Draw(t, "holder")
-	case minutes.MethodUnanimity:
+	case minutesfile.MethodUnanimity:
 		r.Base = base.Draw(t, "base")
-	case minutes.MethodMajority:
+	case minutesfile.MethodMajority:
 		r.Threshold, r.Base = drawThreshold(t, totalWeight), base.Draw(t, "base")
-	case minutes.MethodConstituencies:
+	case minutesfile.MethodConstituencies:
 		for _, code := range codes {
 			if len(r.Constituencies) == 0 || rapid.Bool().Draw(t, "of") {
-				r.Constituencies = append(r.Constituencies, minutes.ConstituencyRule{Of: []minutes.Constituency{code}, Threshold: drawThreshold(t, weight[code]), Base: base.Draw(t, "base")})
+				r.Constituencies = append(r.Constituencies, minutesfile.ConstituencyRule{Of: []minutesfile.Constituency{code}, Threshold: drawThreshold(t, weight[code]), Base: base.Draw(t, "base")})
 			}
 		}
 		if chance(t, "overall", 1, 3) {
@@ -200,8 +200,8 @@ func drawRule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.
 		}
 	}
 
-	if r.Method == minutes.MethodMajority || r.Method == minutes.MethodConstituencies {
-		if r.Tie = rapid.SampledFrom([]minutes.Tie{minutes.TieStatusQuo, minutes.TieChair, minutes.TieDefer}).Draw(t, "tie"); r.Tie == minutes.TieChair {
+	if r.Method == minutesfile.MethodMajority || r.Method == minutesfile.MethodConstituencies {
+		if r.Tie = rapid.SampledFrom([]minutesfile.Tie{minutesfile.TieStatusQuo, minutesfile.TieChair, minutesfile.TieDefer}).Draw(t, "tie"); r.Tie == minutesfile.TieChair {
 			r.Chair = rapid.SampledFrom(ids).Draw(t, "chair")
 		}
 		if chance(t, "names", 1, 8) {
@@ -211,19 +211,19 @@ func drawRule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.
 	}
 
 	if chance(t, "quorum", 1, 6) {
-		r.Quorum = &minutes.Quorum{Count: rapid.Int64Range(1, int64(len(ids))).Draw(t, "count")}
+		r.Quorum = &minutesfile.Quorum{Count: rapid.Int64Range(1, int64(len(ids))).Draw(t, "count")}
 	}
 
 	return r
 }
 
-func mayVote(e *minutes.Elector) bool { return !e.Recused && (e.Present || e.Proxy != nil) }
+func mayVote(e *minutesfile.Elector) bool { return !e.Recused && (e.Present || e.Proxy != nil) }
 
 // drawBallots draws ballots. Uninstructed proxies mostly follow their holder's own ballot, and members of a mandate mostly
 // vote alike.
-func drawBallots(t *rapid.T, d *minutes.Decision) {
-	choice := rapid.SampledFrom([]minutes.Choice{minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceAgainst, minutes.ChoiceAgainst, minutes.ChoiceAbstain, ""})
-	mandated, holderChoice := map[string]minutes.Choice{}, minutes.Choice("")
+func drawBallots(t *rapid.T, d *minutesfile.Decision) {
+	choice := rapid.SampledFrom([]minutesfile.Choice{minutesfile.ChoiceFor, minutesfile.ChoiceFor, minutesfile.ChoiceFor, minutesfile.ChoiceAgainst, minutesfile.ChoiceAgainst, minutesfile.ChoiceAbstain, ""})
+	mandated, holderChoice := map[string]minutesfile.Choice{}, minutesfile.Choice("")
 	for i := range d.Electorate {
 		e := &d.Electorate[i]
 		if !mayVote(e) {
@@ -248,12 +248,12 @@ func drawBallots(t *rapid.T, d *minutes.Decision) {
 }
 
 // drawSecretBallots draws ballots and records only their totals and the people who took part.
-func drawSecretBallots(t *rapid.T, f *minutes.File, d *minutes.Decision) {
+func drawSecretBallots(t *rapid.T, f *minutesfile.File, d *minutesfile.Decision) {
 	d.Charter.Secret = true
-	d.Tally, d.TallyByConstituency = &minutes.Tally{}, map[minutes.Constituency]minutes.Tally{}
+	d.Tally, d.TallyByConstituency = &minutesfile.Tally{}, map[minutesfile.Constituency]minutesfile.Tally{}
 	for i := range d.Electorate {
-		if e := &d.Electorate[i]; e.Standing == minutes.StandingVeto {
-			e.Standing = minutes.StandingBindingVote
+		if e := &d.Electorate[i]; e.Standing == minutesfile.StandingVeto {
+			e.Standing = minutesfile.StandingBindingVote
 		}
 	}
 
@@ -265,11 +265,11 @@ func drawSecretBallots(t *rapid.T, f *minutes.File, d *minutes.Decision) {
 		}
 
 		part := d.TallyByConstituency[code]
-		for _, sum := range []*minutes.Tally{d.Tally, &part} {
+		for _, sum := range []*minutesfile.Tally{d.Tally, &part} {
 			switch e.Ballot {
-			case minutes.ChoiceFor:
+			case minutesfile.ChoiceFor:
 				sum.For += e.Weight
-			case minutes.ChoiceAgainst:
+			case minutesfile.ChoiceAgainst:
 				sum.Against += e.Weight
 			default:
 				sum.Abstain += e.Weight
@@ -281,13 +281,13 @@ func drawSecretBallots(t *rapid.T, f *minutes.File, d *minutes.Decision) {
 	}
 }
 
-func drawContributions(t *rapid.T, f *minutes.File) []minutes.Contribution {
-	var contributions []minutes.Contribution
+func drawContributions(t *rapid.T, f *minutesfile.File) []minutesfile.Contribution {
+	var contributions []minutesfile.Contribution
 	for range rapid.SampledFrom([]int{0, 0, 0, 1, 2, 3}).Draw(t, "contributions") {
-		c := minutes.Contribution{By: rapid.SampledFrom(f.Participants).Draw(t, "by").ID, Seconds: 30,
-			Kind: rapid.SampledFrom([]minutes.ContributionKind{minutes.ContributionStatement, minutes.ContributionAdvice, minutes.ContributionProposal}).Draw(t, "kind")}
+		c := minutesfile.Contribution{By: rapid.SampledFrom(f.Participants).Draw(t, "by").ID, Seconds: 30,
+			Kind: rapid.SampledFrom([]minutesfile.ContributionKind{minutesfile.ContributionStatement, minutesfile.ContributionAdvice, minutesfile.ContributionProposal}).Draw(t, "kind")}
 		if n := len(contributions); n > 0 && chance(t, "answers", 1, 2) {
-			c.Answers, c.Reply = int64(n), minutes.ReplyAccepted
+			c.Answers, c.Reply = int64(n), minutesfile.ReplyAccepted
 		}
 		contributions = append(contributions, c)
 	}
@@ -295,26 +295,26 @@ func drawContributions(t *rapid.T, f *minutes.File) []minutes.Contribution {
 	return contributions
 }
 
-func drawActs(t *rapid.T, electors []minutes.Elector) []minutes.Act {
-	var acts []minutes.Act
+func drawActs(t *rapid.T, electors []minutesfile.Elector) []minutesfile.Act {
+	var acts []minutesfile.Act
 	for range rapid.SampledFrom([]int{0, 0, 0, 0, 1, 2}).Draw(t, "acts") {
-		a := minutes.Act{At: sessionEnd.AddDate(0, 0, rapid.SampledFrom([]int{1, 10, 20, 40}).Draw(t, "days"))}
+		a := minutesfile.Act{At: sessionEnd.AddDate(0, 0, rapid.SampledFrom([]int{1, 10, 20, 40}).Draw(t, "days"))}
 		someone := rapid.SampledFrom(electors).Draw(t, "someone").Participant
 		same := rapid.Bool().Draw(t, "same")
-		switch a.Kind = rapid.SampledFrom([]minutes.ActKind{minutes.ActReversed, minutes.ActReversed, minutes.ActFinalAct, minutes.ActImplementationRefused, minutes.ActImplementationDue, minutes.ActObjectionDismissed, minutes.ActDeferred, minutes.ActImplemented}).Draw(t, "act"); a.Kind {
-		case minutes.ActReversed:
-			a.By = rapid.SampledFrom([]string{"dir", "dir", minutes.Electorate, someone}).Draw(t, "by")
-		case minutes.ActFinalAct:
+		switch a.Kind = rapid.SampledFrom([]minutesfile.ActKind{minutesfile.ActReversed, minutesfile.ActReversed, minutesfile.ActFinalAct, minutesfile.ActImplementationRefused, minutesfile.ActImplementationDue, minutesfile.ActObjectionDismissed, minutesfile.ActDeferred, minutesfile.ActImplemented}).Draw(t, "act"); a.Kind {
+		case minutesfile.ActReversed:
+			a.By = rapid.SampledFrom([]string{"dir", "dir", minutesfile.Electorate, someone}).Draw(t, "by")
+		case minutesfile.ActFinalAct:
 			a.By, a.SameAsOutcome = "dir", &same
-		case minutes.ActObjectionDismissed:
+		case minutesfile.ActObjectionDismissed:
 			a.By, a.Objector, a.AllowedByRule = "dir", someone, rapid.Bool().Draw(t, "allowed")
 			if rapid.Bool().Draw(t, "in the meeting") {
 				a.At = sessionEnd
 			}
-		case minutes.ActImplementationRefused:
+		case minutesfile.ActImplementationRefused:
 			a.By = "dir"
-		case minutes.ActImplementationDue:
-			a.Due = minutes.Deadline{At: time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC), WholeDay: true}
+		case minutesfile.ActImplementationDue:
+			a.Due = minutesfile.Deadline{At: time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC), WholeDay: true}
 		}
 
 		acts = append(acts, a)
@@ -324,7 +324,7 @@ func drawActs(t *rapid.T, electors []minutes.Elector) []minutes.Act {
 }
 
 // withChange copies minutes deeply enough to change the electorate, its order and its ballots.
-func withChange(f *minutes.File, change func(f *minutes.File, d *minutes.Decision)) *minutes.File {
+func withChange(f *minutesfile.File, change func(f *minutesfile.File, d *minutesfile.Decision)) *minutesfile.File {
 	changed := *f
 	changed.Participants = slices.Clone(f.Participants)
 	changed.Items = slices.Clone(f.Items)
@@ -338,9 +338,9 @@ func withChange(f *minutes.File, change func(f *minutes.File, d *minutes.Decisio
 	return &changed
 }
 
-func caseOf(t rapid.TB, f *minutes.File) *role.Case { return record(t, f).caseAt(recordedAt) }
+func caseOf(t rapid.TB, f *minutesfile.File) *role.Case { return record(t, f).caseAt(recordedAt) }
 
-func formatMinutes(f *minutes.File) string {
+func formatMinutes(f *minutesfile.File) string {
 	raw, err := json.Marshal(f)
 	if err != nil {
 		return err.Error()

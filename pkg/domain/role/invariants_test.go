@@ -10,11 +10,11 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
+	"tavolo/pkg/testkit/longrun"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -54,7 +54,7 @@ func sameName(name string) string { return name }
 func TestRoleDependsOnlyOnEventsAndRules(t *testing.T) {
 	t.Parallel()
 
-	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 3), func(t *rapid.T) {
 		ledger := record(t, drawMinutes(t))
 		c := ledger.caseAt(recordedAt)
 		first := judgeByParty(c)
@@ -78,7 +78,7 @@ func TestLaterEventsDoNotChangePastRoles(t *testing.T) {
 	t.Parallel()
 
 	changedLater := 0
-	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 3), func(t *rapid.T) {
 		ledger := record(t, drawMinutes(t))
 		instant := sessionEnd.AddDate(0, 0, rapid.SampledFrom([]int{0, 5, 15, 30}).Draw(t, "then"))
 		before := judgeByParty(ledger.caseAt(instant))
@@ -114,11 +114,11 @@ func TestLaterEventsDoNotChangePastRoles(t *testing.T) {
 func TestVotersOfAConstituencyAreInterchangeable(t *testing.T) {
 	t.Parallel()
 
-	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		before := judgeByParty(caseOf(t, f))
 
-		reordered := withChange(f, func(f *minutes.File, d *minutes.Decision) {
+		reordered := withChange(f, func(f *minutesfile.File, d *minutesfile.Decision) {
 			f.Participants = rapid.Permutation(f.Participants).Draw(t, "participants")
 			d.Electorate = rapid.Permutation(d.Electorate).Draw(t, "electorate")
 		})
@@ -144,7 +144,7 @@ func TestVotersOfAConstituencyAreInterchangeable(t *testing.T) {
 	}, nil)
 }
 
-func renameParticipants(f *minutes.File, rename func(string) string) *minutes.File {
+func renameParticipants(f *minutesfile.File, rename func(string) string) *minutesfile.File {
 	renameAll := func(ids []string) []string {
 		renamed := slices.Clone(ids)
 		for i, id := range ids {
@@ -153,7 +153,7 @@ func renameParticipants(f *minutes.File, rename func(string) string) *minutes.Fi
 		return renamed
 	}
 
-	return withChange(f, func(f *minutes.File, d *minutes.Decision) {
+	return withChange(f, func(f *minutesfile.File, d *minutesfile.Decision) {
 		f.Items[0].ProposedBy = rename(f.Items[0].ProposedBy)
 		for i := range f.Items[0].Contributions {
 			f.Items[0].Contributions[i].By = rename(f.Items[0].Contributions[i].By)
@@ -162,7 +162,7 @@ func renameParticipants(f *minutes.File, rename func(string) string) *minutes.Fi
 		for i, e := range d.Electorate {
 			d.Electorate[i].Participant = rename(e.Participant)
 			if e.Proxy != nil {
-				d.Electorate[i].Proxy = &minutes.Proxy{To: rename(e.Proxy.To), Instructed: e.Proxy.Instructed}
+				d.Electorate[i].Proxy = &minutesfile.Proxy{To: rename(e.Proxy.To), Instructed: e.Proxy.Instructed}
 			}
 		}
 
@@ -182,10 +182,10 @@ func renameParticipants(f *minutes.File, rename func(string) string) *minutes.Fi
 
 // flipBallots swaps for and against on some ballots. Members of a mandate or of an uninstructed proxy change together,
 // because a mandate whose members differ would be a different record.
-func flipBallots(t *rapid.T, f *minutes.File) *minutes.File {
+func flipBallots(t *rapid.T, f *minutesfile.File) *minutesfile.File {
 	flips := map[string]bool{}
 
-	return withChange(f, func(_ *minutes.File, d *minutes.Decision) {
+	return withChange(f, func(_ *minutesfile.File, d *minutesfile.Decision) {
 		for i := range d.Electorate {
 			e := &d.Electorate[i]
 			bloc := votingBloc(e)
@@ -193,7 +193,7 @@ func flipBallots(t *rapid.T, f *minutes.File) *minutes.File {
 				flips[bloc] = rapid.Bool().Draw(t, "turn")
 			}
 			if flips[bloc] {
-				e.Ballot = map[minutes.Choice]minutes.Choice{minutes.ChoiceFor: minutes.ChoiceAgainst, minutes.ChoiceAgainst: minutes.ChoiceFor, minutes.ChoiceAbstain: minutes.ChoiceAbstain}[e.Ballot]
+				e.Ballot = map[minutesfile.Choice]minutesfile.Choice{minutesfile.ChoiceFor: minutesfile.ChoiceAgainst, minutesfile.ChoiceAgainst: minutesfile.ChoiceFor, minutesfile.ChoiceAbstain: minutesfile.ChoiceAbstain}[e.Ballot]
 			}
 		}
 	})
@@ -204,7 +204,7 @@ func TestFlippedBallotsWithSameOutcomeKeepRoles(t *testing.T) {
 	t.Parallel()
 
 	compared := 0
-	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		original, flipped := caseOf(t, f), caseOf(t, flipBallots(t, f))
 		if original.Decision.Outcome != flipped.Decision.Outcome {
@@ -225,7 +225,7 @@ func TestRoleIsIndependentOfBallotDirection(t *testing.T) {
 	t.Parallel()
 
 	changedOutcomes := 0
-	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		original, flipped := caseOf(t, f), caseOf(t, flipBallots(t, f))
 		if original.Decision.Outcome != flipped.Decision.Outcome {
@@ -246,15 +246,15 @@ func TestDecisiveGroupHasAMemberWithUsedVote(t *testing.T) {
 	t.Parallel()
 
 	decisive := 0
-	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		c := caseOf(t, f)
 		d := f.Items[0].Decisions[0]
 		used := map[string]bool{}
 
 		for _, e := range d.Electorate {
-			binding := e.Standing != minutes.StandingConsulted && e.Standing != minutes.StandingInformed && e.Standing != minutes.StandingNone && !e.Recused
-			objected := slices.ContainsFunc(d.Acts, func(a minutes.Act) bool { return a.Objector == e.Participant })
+			binding := e.Standing != minutesfile.StandingConsulted && e.Standing != minutesfile.StandingInformed && e.Standing != minutesfile.StandingNone && !e.Recused
+			objected := slices.ContainsFunc(d.Acts, func(a minutesfile.Act) bool { return a.Objector == e.Participant })
 			used[e.Participant] = binding && (e.Ballot != "" || e.Cast || objected)
 		}
 
@@ -281,7 +281,7 @@ func TestPartyWithoutPowerIsNotPivotal(t *testing.T) {
 	t.Parallel()
 
 	covered := map[string]int{}
-	decidertest.Draws(t, everycheck.Choose(1, 5), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 5), func(t *rapid.T) {
 		f := drawMinutes(t)
 		t.Log(formatMinutes(f))
 
@@ -316,14 +316,14 @@ func TestPartyWithoutPowerIsNotPivotal(t *testing.T) {
 // isMonotone reports whether (g) applies to a rule: it has two outcomes, and a vote against never helps a
 // proposal more than staying away. A deferred tie is a third outcome. With a threshold over those present or all
 // members and a casting vote of the chair, an abstention can prevent a tie that a vote against creates.
-func isMonotone(c *minutes.Charter) bool {
-	if c == nil || c.Rule.Tie == minutes.TieDefer {
+func isMonotone(c *minutesfile.Charter) bool {
+	if c == nil || c.Rule.Tie == minutesfile.TieDefer {
 		return c == nil
 	}
-	breaksMonotony := func(th minutes.Threshold, b minutes.Base) bool {
-		return c.Rule.Tie == minutes.TieChair && th.Kind == minutes.ThresholdMajority && b != minutes.BaseCast
+	breaksMonotony := func(th minutesfile.Threshold, b minutesfile.Base) bool {
+		return c.Rule.Tie == minutesfile.TieChair && th.Kind == minutesfile.ThresholdMajority && b != minutesfile.BaseCast
 	}
-	return !breaksMonotony(c.Rule.Threshold, c.Rule.Base) && !slices.ContainsFunc(c.Rule.Constituencies, func(r minutes.ConstituencyRule) bool { return breaksMonotony(r.Threshold, r.Base) })
+	return !breaksMonotony(c.Rule.Threshold, c.Rule.Base) && !slices.ContainsFunc(c.Rule.Constituencies, func(r minutesfile.ConstituencyRule) bool { return breaksMonotony(r.Threshold, r.Base) })
 }
 
 // (g)
@@ -331,7 +331,7 @@ func TestRemovingVoterWithoutPowerKeepsOtherRoles(t *testing.T) {
 	t.Parallel()
 
 	removals := 0
-	decidertest.Draws(t, everycheck.Choose(1, 5), func(t *rapid.T) {
+	decidertest.Draws(t, longrun.Choose(1, 5), func(t *rapid.T) {
 		f := drawMinutes(t)
 		t.Log(formatMinutes(f))
 		c := caseOf(t, f)
@@ -392,9 +392,9 @@ func tookNoSide(c *role.Case, p role.Party) bool {
 }
 
 // isIndependent reports whether no proxy, mandate or rule refers to this voter.
-func isIndependent(d minutes.Decision, e minutes.Elector) bool {
+func isIndependent(d minutesfile.Decision, e minutesfile.Elector) bool {
 	r := d.Charter.Rule
 	named := e.Participant == r.Chair || e.Participant == r.Holder || slices.Contains(r.Veto, e.Participant) || slices.Contains(r.RequiresFor, e.Participant)
-	held := slices.ContainsFunc(d.Electorate, func(o minutes.Elector) bool { return o.Proxy != nil && o.Proxy.To == e.Participant })
+	held := slices.ContainsFunc(d.Electorate, func(o minutesfile.Elector) bool { return o.Proxy != nil && o.Proxy.To == e.Participant })
 	return !named && !held && e.Proxy == nil && e.Mandate == ""
 }

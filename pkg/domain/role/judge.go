@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/session"

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/testkit/longrun"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -78,7 +78,7 @@ func TestExpensivePowerFollowsLater(t *testing.T) {
 		if !slices.Equal(j.Flags, limited[i].Flags) {
 			t.Errorf("%s: flags %v after the figures were cached, want %v", j.Who, j.Flags, limited[i].Flags)
 		}
-		if !role.IsGroup(j.Who) && i%everycheck.Choose(5, 1) != 0 {
+		if !role.IsGroup(j.Who) && i%longrun.Choose(5, 1) != 0 {
 			continue
 		}
 

@@ -8,14 +8,14 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -37,7 +37,7 @@ type storedCommit struct {
 	raw []byte
 }
 
-func record(t rapid.TB, f *minutes.File) *testLedger {
+func record(t rapid.TB, f *minutesfile.File) *testLedger {
 	t.Helper()
 	ledger := &testLedger{t: t, aggregates: map[aggregate.Key]*aggregate.Aggregate{}}
 	ids := map[string]string{"": ""}
@@ -45,7 +45,7 @@ func record(t rapid.TB, f *minutes.File) *testLedger {
 		ids[p.ID] = p.ID
 	}
 
-	for _, s := range minutes.Steps(f, &minutes.Recorded{}, ids) {
+	for _, s := range minutesfile.Steps(f, &minutesfile.Recorded{}, ids) {
 		s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 		if err := ledger.execute(s.Command); err != nil {
 			t.Fatalf("%s: %v", s.Path, err)
@@ -192,9 +192,9 @@ func indent(text, prefix string) string {
 	return b.String()
 }
 
-func parseMinutes(t rapid.TB, text string) *minutes.File {
+func parseMinutes(t rapid.TB, text string) *minutesfile.File {
 	t.Helper()
-	f, err := minutes.Parse("test.yaml", []byte(text))
+	f, err := minutesfile.Parse("test.yaml", []byte(text))
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}

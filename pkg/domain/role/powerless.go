@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/multichoice"
 )
 
 // This file implements rule 8 for decisions among several options: can a party change the result at all? One search
@@ -129,7 +129,7 @@ func (c *Case) provePowerless(voters []int, scope voterScope) bool {
 
 	c.powerlessSearches++
 	selectedVoters, others := c.splitVoters(voters, isIncluded)
-	isPowerless, err := options.PowerlessAmong(c.optionsRule(), selectedVoters, others)
+	isPowerless, err := multichoice.PowerlessAmong(c.optionsRule(), selectedVoters, others)
 	return err == nil && isPowerless
 }
 
@@ -144,7 +144,7 @@ func (c *Case) decidesAlone(i int) bool {
 	if _, cached := c.soleDeciders[i]; !cached {
 		voterBloc, otherBlocs := c.splitVoters([]int{i}, nil)
 		everyoneElse := slices.Concat(otherBlocs...)
-		othersHaveNoPower, err := options.PowerlessAmong(c.optionsRule(), everyoneElse, [][]options.Voter{voterBloc})
+		othersHaveNoPower, err := multichoice.PowerlessAmong(c.optionsRule(), everyoneElse, [][]multichoice.Voter{voterBloc})
 		putLazily(&c.soleDeciders, i, err == nil && othersHaveNoPower)
 	}
 	return c.soleDeciders[i]

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/role"

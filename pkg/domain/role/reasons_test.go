@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -9,11 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -131,7 +131,7 @@ func TestMembersRolesIgnoreHiddenSides(t *testing.T) {
 			t.Fatalf("members read the group's role as %s, want %s as in their overview", formatRole(shown), formatRole(stored))
 		}
 
-		side := string(rapid.SampledFrom([]minutes.Constituency{"user", "director", "association", ""}).Draw(t, "other side"))
+		side := string(rapid.SampledFrom([]minutesfile.Constituency{"user", "director", "association", ""}).Draw(t, "other side"))
 		for _, elector := range vote.Electors {
 			if isHidden[elector.Participant] {
 				elector.Constituency = side

@@ -8,7 +8,7 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -35,7 +35,7 @@ func TestStrength_MarginOfGroups(t *testing.T) {
 	margin := map[string]int{"R07 users:strict": 0, "R08 users:strict": 1, "R08 u1": 1, "R05 users:strict": 1, "R06 users:strict": 1, "R11 u3": 1, "R11 u1": 0,
 		"R14 users:strict": 0, "R18 users:strict": 0, "R13 users:strict": 0}
 	for _, c := range examples(t) {
-		f, err := minutes.Parse(c.ID, c.Minutes)
+		f, err := minutesfile.Parse(c.ID, c.Minutes)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -182,7 +182,7 @@ func TestLostApart_DetectsDifferentWishes(t *testing.T) {
 	t.Parallel()
 
 	differ := func(professionals string) bool {
-		f, err := minutes.Parse("minutes.yaml", []byte(`
+		f, err := minutesfile.Parse("minutes.yaml", []byte(`
 format: tavolo-minutes/1
 department: {id: dsm}
 initiative: {id: csm}

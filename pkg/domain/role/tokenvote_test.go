@@ -6,10 +6,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/testkit/longrun"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -126,7 +126,7 @@ func TestTokenVoteNeverChangesTheResult(t *testing.T) {
 	t.Parallel()
 
 	tokenVotes := 0
-	for size := 2; size <= everycheck.Choose(3, 4); size++ {
+	for size := 2; size <= longrun.Choose(3, 4); size++ {
 		for _, rule := range smallRules() {
 			for _, weights := range sequences[uint64](size, 1, 2, 4) {
 				for _, turnout := range sequences[byte](size, 'v', 'a', '-') {

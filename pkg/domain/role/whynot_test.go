@@ -7,9 +7,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -52,7 +52,7 @@ func TestObstacles_OfPublishedExamples(t *testing.T) {
 
 	covered := map[string]bool{}
 	for _, c := range examples(t) {
-		f, err := minutes.Parse(c.ID, c.Minutes)
+		f, err := minutesfile.Parse(c.ID, c.Minutes)
 		if err != nil {
 			t.Fatal(err)
 		}

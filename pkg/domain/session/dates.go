@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/options"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/multichoice"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -21,12 +21,12 @@ import (
 //	AskDates ──► AnswerDates … ──► ChooseDate, can be repeated ──► the meeting begins
 //	                           └──► EndDates: the poll ends, and the names are erased
 //
-// The gateway links each answer to the device on which it was given; see services/gateway/site/meeting.
+// The gateway links each answer to the device on which it was given; see web/pages/meeting.
 
 const (
 	// maxDates and minDates are the most and the fewest dates that a date poll may propose. They reuse the limits on
 	// the number of options in a vote.
-	maxDates, minDates = options.Most, options.Fewest
+	maxDates, minDates = multichoice.Most, multichoice.Fewest
 	// maxDatesAnswers is the maximum number of answers in a date poll, so that misuse of its link cannot flood the
 	// event log.
 	maxDatesAnswers = 500

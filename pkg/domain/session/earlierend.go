@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // This file finds the end of a meeting whose last entry came long after it (docs/rules/offline.md).

@@ -3,8 +3,8 @@ package session
 import (
 	"slices"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/latechange"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -14,33 +14,33 @@ func (s *State) noteLateChange(f decider.Fact) {
 		return
 	}
 
-	note := func(kind late.Kind, item string) { s.LateChanges = s.LateChanges.With(f, kind, item) }
+	note := func(kind latechange.Kind, item string) { s.LateChanges = s.LateChanges.With(f, kind, item) }
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_ParagraphWritten:
-		note(late.Notes, e.ParagraphWritten.Item)
+		note(latechange.Notes, e.ParagraphWritten.Item)
 	case *eventv1.Event_ParagraphRemoved:
 		if i := s.paragraphIndex(e.ParagraphRemoved.Paragraph); i >= 0 {
-			note(late.Notes, s.Notes[i].Item)
+			note(latechange.Notes, s.Notes[i].Item)
 		}
 	case *eventv1.Event_NotesMoved:
-		note(late.Notes, e.NotesMoved.FromItem)
-		note(late.Notes, e.NotesMoved.Item)
+		note(latechange.Notes, e.NotesMoved.FromItem)
+		note(latechange.Notes, e.NotesMoved.Item)
 	case *eventv1.Event_AttendanceCorrected:
-		note(late.Attendance, "")
+		note(latechange.Attendance, "")
 	case *eventv1.Event_ItemPostponed:
-		note(late.ItemChanged, e.ItemPostponed.Item)
+		note(latechange.ItemChanged, e.ItemPostponed.Item)
 	case *eventv1.Event_ApprovalEnded:
-		note(late.Steps, "")
+		note(latechange.Steps, "")
 	case *eventv1.Event_AgendaSet:
 		added, removed := missingFrom(s.Items, e.AgendaSet.Items), missingFrom(e.AgendaSet.Items, s.Items)
 		for _, item := range added {
-			note(late.ItemAdded, item)
+			note(latechange.ItemAdded, item)
 		}
 		for _, item := range removed {
-			note(late.ItemRemoved, item)
+			note(latechange.ItemRemoved, item)
 		}
 		if len(added)+len(removed) == 0 && !slices.Equal(s.Items, e.AgendaSet.Items) {
-			note(late.ItemChanged, "")
+			note(latechange.ItemChanged, "")
 		}
 	}
 }

@@ -19,9 +19,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/latechange"
 	"tavolo/pkg/domain/questionnaire"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -89,7 +89,7 @@ type State struct {
 	// AttendanceCorrections lists the changes of Seats after the close, oldest first.
 	AttendanceCorrections []AttendanceCorrection
 	// LateChanges has the changes of the notes, the attendance and the agenda after the close.
-	LateChanges late.Changes
+	LateChanges latechange.Changes
 	// Items is the agenda, as full item ids.
 	Items []string
 	// OpenedSeq is the log sequence of the commit that opened the session.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/territory"
 )
 

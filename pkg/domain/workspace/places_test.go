@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/workspace"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

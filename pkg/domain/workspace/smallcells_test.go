@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/workspace"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // clientAddress returns the client's IP address. For a direct connection this is the remote address. Behind trusted

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

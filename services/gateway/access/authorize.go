@@ -3,7 +3,7 @@ package access
 import (
 	"context"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // Authorize checks that the caller has the grant (permission level) that the method requires, and may act for the

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/pkg/bus/call/apipath"
 )
 
 // callerCache caches who is signed in on personal (unshared) devices, so that most requests do not have to query the

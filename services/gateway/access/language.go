@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/text/catalogue"
 	"tavolo/services/gateway/reply"
 )
 

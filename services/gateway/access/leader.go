@@ -11,10 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

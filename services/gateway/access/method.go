@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

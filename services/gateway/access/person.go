@@ -1,7 +1,7 @@
 package access
 
 import (
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // On a shared device, a page can stay open in another tab, or come back with the back button, after a different person

@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
@@ -74,7 +74,7 @@ func (g *Guard) tokenOpens(token *apiv1.TokenView, r *http.Request) bool {
 
 	switch token.Right {
 	case apiv1.TokenRight_TOKEN_RIGHT_FIGURES:
-		return path == region.FilePath(token.Workspace)
+		return path == regioninbox.FilePath(token.Workspace)
 	case apiv1.TokenRight_TOKEN_RIGHT_FACILITATE:
 		return isDownload || isUpload
 	case apiv1.TokenRight_TOKEN_RIGHT_EVALUATE:

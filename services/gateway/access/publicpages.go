@@ -1,8 +1,8 @@
 package access
 
 import (
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -22,7 +22,7 @@ func MajorityCount(rule *eventv1.Rule) int {
 // IsUnpublished reports whether a decision of a public group belongs to the group's private past, or waits until its
 // meeting has closed. decision has the texts for outsiders.
 func IsUnpublished(decision *apiv1.DecisionView, meeting *apiv1.SessionSummary) bool {
-	waits := (meeting.GetClosedAt() == nil || meeting.EndUnconfirmed) && gaptext.IsWaiting(decision.GetQuestion())
+	waits := (meeting.GetClosedAt() == nil || meeting.EndUnconfirmed) && placeholder.IsWaiting(decision.GetQuestion())
 	return waits || decision.GetStaysPrivate()
 }
 

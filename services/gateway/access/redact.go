@@ -3,10 +3,10 @@ package access
 import (
 	"slices"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

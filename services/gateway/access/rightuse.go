@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

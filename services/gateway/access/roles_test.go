@@ -3,7 +3,7 @@ package access
 import (
 	"testing"
 
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

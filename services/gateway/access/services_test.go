@@ -12,9 +12,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/domain/decider"
 )
 
 // This file answers a Guard's queries in place of the other services. The tests that use it share one NATS server, which

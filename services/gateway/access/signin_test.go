@@ -13,9 +13,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/reply"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

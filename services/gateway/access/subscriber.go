@@ -3,9 +3,9 @@ package access
 import (
 	"context"
 
-	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/domain/decider"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

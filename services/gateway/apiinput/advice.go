@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // A refusal's own sentence is written for a person at a screen. This file replaces the advice that a program cannot

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/catalogue"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/catalogue"
 )
 
 func TestDescribe_SendsNoProgramToAScreen(t *testing.T) {

@@ -5,7 +5,7 @@ package apiinput
 import (
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // Fault is a refusal with the field that caused it. It quotes no value of the request.

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // ExplainDenial is Explain for denied access, which an absent or incomplete id can cause. speakers are the paths of the

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/domain/decider"
 )
 
 // These patterns take the position and a field's name from an error of protojson. The rest of it may quote the request.

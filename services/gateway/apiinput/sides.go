@@ -3,8 +3,8 @@ package apiinput
 import (
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/minutesfile"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -18,7 +18,7 @@ func CheckSides(request proto.Message) error {
 
 	for p := range places(request.ProtoReflect()) {
 		for _, code := range p.newSides() {
-			if meant := minutes.MeantConstituency(code); meant != "" {
+			if meant := minutesfile.MeantConstituency(code); meant != "" {
 				refusal := decider.Refuse("command/misspelt-side", "meant", meant)
 				return &Fault{Refusal: refusal, Field: p.path(), Form: p.form(), HasForm: true}
 			}

@@ -16,7 +16,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // Limits of a body. Sizes apply before and after decompression.

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/access"
 )
 

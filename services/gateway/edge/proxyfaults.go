@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/access"
 )
 

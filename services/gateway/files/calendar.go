@@ -5,8 +5,8 @@ import (
 	"net/url"
 	"strings"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/internal/calendar"

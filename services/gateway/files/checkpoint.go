@@ -9,15 +9,15 @@ import (
 	"strconv"
 	"sync"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/history"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/eventlog/logproof"
+	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site/doc"
 )
 
 // Signed checkpoints (package history) let a reader prove later that the event log was not changed. They reveal only
@@ -70,7 +70,7 @@ func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Hand
 
 // CheckpointForMember returns a signed checkpoint (history.Standing) of a department's event log. The request's path
 // names the department. The caller must be a member of the department, or have read access to it.
-func (fl *Files) CheckpointForMember(r *http.Request) (*history.Standing, error) {
+func (fl *Files) CheckpointForMember(r *http.Request) (*logproof.Standing, error) {
 	if err := fl.requireMember(r); err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (fl *Files) requireMember(r *http.Request) error {
 
 // currentCheckpoint returns nil if signing fails or is not configured, so that a file can be served without the
 // checkpoint.
-func (fl *Files) currentCheckpoint(ctx context.Context, workspace string) *history.Standing {
+func (fl *Files) currentCheckpoint(ctx context.Context, workspace string) *logproof.Standing {
 	if fl.Checkpoint == nil {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (fl *Files) currentCheckpoint(ctx context.Context, workspace string) *histo
 
 // checkpointText returns "" if a department has no checkpoint, or if the signing keys differ.
 func checkpointText(
-	ctx context.Context, workspaces []string, checkpointOf func(context.Context, string) *history.Standing,
+	ctx context.Context, workspaces []string, checkpointOf func(context.Context, string) *logproof.Standing,
 ) string {
 	var publicKey, text string
 	for _, workspace := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
@@ -138,7 +138,7 @@ func checkpointText(
 type dailyCheckpoints struct {
 	mu                     sync.Mutex // guards the fields below
 	day                    string
-	checkpointByDepartment map[string]*history.Standing
+	checkpointByDepartment map[string]*logproof.Standing
 }
 
 // Checkpoints are cached for a day, because fresher ones would reveal when a department's groups are active.
@@ -153,10 +153,10 @@ func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.Number
 	defer cache.mu.Unlock()
 
 	if today := italy.Day(fl.Now()); cache.day != today {
-		cache.day, cache.checkpointByDepartment = today, map[string]*history.Standing{}
+		cache.day, cache.checkpointByDepartment = today, map[string]*logproof.Standing{}
 	}
 
-	return checkpointText(ctx, workspaces, func(ctx context.Context, workspace string) *history.Standing {
+	return checkpointText(ctx, workspaces, func(ctx context.Context, workspace string) *logproof.Standing {
 		if cache.checkpointByDepartment[workspace] == nil {
 			cache.checkpointByDepartment[workspace] = fl.currentCheckpoint(ctx, workspace)
 		}

@@ -19,16 +19,16 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/documents"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/session"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/attachments"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
@@ -148,7 +148,7 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 		return nil, form, err
 	}
 
-	fileType, strippedContent, err := documents.Sanitize(form.content)
+	fileType, strippedContent, err := attachments.Sanitize(form.content)
 	if fileType == eventv1.DocumentKind_DOCUMENT_KIND_PDF {
 		strippedContent, err = fl.CleanPDF(ctx, strippedContent)
 	}
@@ -260,9 +260,9 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 				return form, err
 			}
 		case "command":
-			form.FormID = typed.Line(string(value))
+			form.FormID = usertext.Line(string(value))
 		case "text":
-			form.Title = typed.Line(string(value))
+			form.Title = usertext.Line(string(value))
 		case "file":
 			form.content = value
 		}

@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"sync"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/export"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/export"
 	"tavolo/services/gateway/reply"
 )
 

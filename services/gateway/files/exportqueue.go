@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // exportQueue limits how many expensive requests run concurrently. A few more may wait. The rest are refused

@@ -10,9 +10,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/export"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/export"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"

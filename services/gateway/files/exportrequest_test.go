@@ -4,7 +4,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/files"
 )
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/export"
-	"tavolo/pkg/releases"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/export"
+	"tavolo/pkg/privacy/publishedcounts"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
@@ -119,7 +119,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)
 	handle("POST /v1/workspaces/{workspace}/snapshot", fl.serveNewCitation)
 	handle("POST /v1/table3/snapshot", fl.serveNewCitation)
 	handle("GET /v1/citations/{citation}/table.csv", fl.serveCitedFile)
-	handle("POST "+releases.Path, fl.serveRelease)
+	handle("POST "+publishedcounts.Path, fl.serveRelease)
 
 	exportDepartments := fl.queued(fl.multiDepartmentQueue, fl.parseMultiDepartmentRequest, fl.serveExport)
 	handle("GET /v1/export/progress/{id}", fl.exportProgress.show)

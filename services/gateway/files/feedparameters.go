@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/pkg/catalogue"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/text/catalogue"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
 )

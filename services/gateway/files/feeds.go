@@ -5,10 +5,10 @@ import (
 	"errors"
 	"net/http"
 
-	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/feed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"

@@ -11,9 +11,9 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/pkg/documents"
-	"tavolo/pkg/history"
+	"tavolo/pkg/eventlog/logproof"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/attachments"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
@@ -32,16 +32,16 @@ type Config struct {
 	// Now is the clock of the gateway.
 	Now func() time.Time
 	// Documents stores the pictures and PDFs of sessions.
-	Documents *documents.Store
+	Documents *attachments.Store
 	// CleanPDF returns an attached PDF without its author.
 	CleanPDF func(ctx context.Context, file []byte) ([]byte, error)
 	// Checkpoint returns a signed checkpoint (the size and root hash) of a workspace's event log. Unless since is 0,
 	// the result includes a proof that the log extends the log of that earlier size.
-	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)
+	Checkpoint func(ctx context.Context, workspace string, since uint64) (*logproof.Standing, error)
 	// History writes the hash of every commit in a workspace's event log to w, so that members can verify the log.
 	History func(ctx context.Context, workspace string, w io.Writer) error
 	// SigningKey is the key of the checkpoints, which also signs a department's figures.
-	SigningKey *history.Key
+	SigningKey *logproof.Key
 }
 
 // Files serves the gateway's downloads and feeds. Its methods are HTTP handlers, and its fields are their shared state.

@@ -3,7 +3,7 @@ package files
 import (
 	"net/http"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"

@@ -11,9 +11,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/export"
-	"tavolo/pkg/releases"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/export"
+	"tavolo/pkg/privacy/publishedcounts"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
@@ -146,7 +146,7 @@ func (fl *Files) buildOpenData(
 	if file.format == "popolo" {
 		// Record the vote totals as published (Release). That fails if comparing them with earlier files would reveal
 		// too much, for example after a correction. In that case, remove all totals from the file (Withhold).
-		err := votes.Release(ctx, releases.OverNATS(fl.Conn))
+		err := votes.Release(ctx, publishedcounts.OverNATS(fl.Conn))
 		if strings.HasPrefix(decider.CodeOf(err), "disclosure/") {
 			votes.Withhold()
 		} else if err != nil {

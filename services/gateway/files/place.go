@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/territory"
-	"tavolo/pkg/export"
+	"tavolo/pkg/formats/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/territory"
-	"tavolo/pkg/export"
+	"tavolo/pkg/formats/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

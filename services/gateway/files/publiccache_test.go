@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testkit/testclock"
+	"tavolo/pkg/testkit/testclock"
 )
 
 func TestPublicCache_FiltersDisplaceNoOtherPage(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"slices"
 
-	"tavolo/internal/privacy/publiclist"
-	"tavolo/pkg/catalogue"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/formats/publiclist"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"strings"
 
-	"tavolo/internal/privacy/publiclist"
-	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/formats/publiclist"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/reply"
 )

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/privacy/publiclist"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/formats/publiclist"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"

@@ -8,9 +8,9 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/export"
-	"tavolo/pkg/releases"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/export"
+	"tavolo/pkg/privacy/publishedcounts"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
@@ -30,9 +30,9 @@ func (fl *Files) applyDisclosureRules(
 
 	switch {
 	case votes != nil: // the vote totals are this file's only head counts
-		return votes.Release(ctx, releases.OverNATS(fl.Conn))
+		return votes.Release(ctx, publishedcounts.OverNATS(fl.Conn))
 	case includesFindingsTable: // that table says how many people each finding affects
-		return evaluation.Release(ctx, releases.OverNATS(fl.Conn))
+		return evaluation.Release(ctx, publishedcounts.OverNATS(fl.Conn))
 	}
 
 	return nil
@@ -56,7 +56,7 @@ func (fl *Files) serveRelease(w http.ResponseWriter, r *http.Request) error {
 		return decider.Refuse("gateway/unreadable")
 	}
 
-	if err := releases.OverNATS(fl.Conn)(r.Context(), request); err != nil {
+	if err := publishedcounts.OverNATS(fl.Conn)(r.Context(), request); err != nil {
 		return err
 	}
 	return reply.WriteMessage(w, &peoplev1.ReleaseResponse{})

@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/figurefiles"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/signedfigures"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 )
@@ -37,13 +37,13 @@ func (fl *Files) SignedFigures(ctx context.Context, workspace string) (string, e
 	}
 
 	view := list.Workspaces[i]
-	department := figurefiles.Department{
+	department := signedfigures.Department{
 		ID: view.Id, Name: view.Name, Region: cmp.Or(view.RegionCode, view.Region),
-		Detail: &figurefiles.Detail{SignedFigures: content.Figures},
+		Detail: &signedfigures.Detail{SignedFigures: content.Figures},
 	}
 
-	return figurefiles.Sign(figurefiles.File{
-		Single: true, AsOf: content.AsOf.AsTime(), Rules: content.Rules, Departments: []figurefiles.Department{department},
+	return signedfigures.Sign(signedfigures.File{
+		Single: true, AsOf: content.AsOf.AsTime(), Rules: content.Rules, Departments: []signedfigures.Department{department},
 	}, fl.SigningKey)
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/transport/call/announce"
+	"tavolo/pkg/bus/call/announce"
 )
 
 // handleAccessChange handles two kinds of NATS message from the people service. A change notification says that a

@@ -12,7 +12,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // clientCount is the number of concurrent clients.

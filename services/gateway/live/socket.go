@@ -12,7 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
 )

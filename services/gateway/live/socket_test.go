@@ -18,11 +18,11 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"tavolo/internal/transport/call/announce"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	. "tavolo/tests/gatewaytest"
 )
 
 // Bits and opcodes in the first byte of a frame (RFC 6455, section 5.2).

@@ -13,12 +13,12 @@ import (
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/apidoc"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/apidoc"
 	"tavolo/services/gateway/live"
+	. "tavolo/tests/gatewaytest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -15,8 +15,8 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/catalogue"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/catalogue"
 	"tavolo/services/gateway/apiinput"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/text/catalogue"
 )
 
 // expectedCodes maps a Connect code to the stable codes that it must stand for. For

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 )
 
 // Trace collects what the log needs to know of a request. A page's queries write to it in parallel.

@@ -7,11 +7,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/pkg/catalogue"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"

@@ -14,11 +14,11 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/pkg/apidoc"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/apidoc"
 	"tavolo/services/gateway/apiinput"
 	"tavolo/services/gateway/reply"
 )

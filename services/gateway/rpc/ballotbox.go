@@ -3,9 +3,9 @@ package rpc
 import (
 	"net/http"
 
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/apiinput"

@@ -7,10 +7,10 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/draft"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/minutesdraft"
+	"tavolo/pkg/formats/minutesfile"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
 )
@@ -24,8 +24,8 @@ type upload struct {
 
 var (
 	// A minutes file becomes a syntax tree, then commands, then events.
-	minutesUpload  = upload{maxBytes: minutes.MaxBytes, growth: 200}
-	documentUpload = upload{maxBytes: draft.MaxBytes}
+	minutesUpload  = upload{maxBytes: minutesfile.MaxBytes, growth: 200}
+	documentUpload = upload{maxBytes: minutesdraft.MaxBytes}
 )
 
 // powerValueBytes pays for the response of Power, which has 7 MB for 2,000 electors and is copied several times.

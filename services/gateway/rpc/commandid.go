@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/apiinput"
 )
 

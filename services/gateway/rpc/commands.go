@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -178,11 +178,11 @@ const maxNameCharacters = 80
 
 // CheckName returns a member's name as one line, or refuses an empty or overlong one.
 func CheckName(typedName string) (string, error) {
-	name := typed.Line(typedName)
+	name := usertext.Line(typedName)
 	if name == "" {
 		return "", decider.Refuse("account/name-missing")
 	}
-	if over := typed.Excess(name, maxNameCharacters); over > 0 {
+	if over := usertext.Excess(name, maxNameCharacters); over > 0 {
 		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(over))
 	}
 	return name, nil

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

@@ -5,10 +5,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/wording/roletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 )

@@ -3,8 +3,8 @@ package rpc
 import (
 	"context"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/export"
+	"tavolo/pkg/formats/export"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 )

@@ -6,12 +6,12 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call"
-	"tavolo/internal/transport/call/apipath"
-	"tavolo/internal/transport/call/feedcall"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/bus/call/feedcall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/wording/gaptext"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -25,6 +25,6 @@ func TranslateGaps(ctx context.Context, response proto.Message) {
 	lang, isPage := ctx.Value(languageKey{}).(func() string)
 	_, hasOnlyIDs := response.(*apiv1.ListEventsResponse) // and most of the messages of an export
 	if isPage && !hasOnlyIDs {
-		gaptext.Translate(response.ProtoReflect(), lang)
+		placeholder.Translate(response.ProtoReflect(), lang)
 	}
 }

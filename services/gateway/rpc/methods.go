@@ -1,8 +1,8 @@
 package rpc
 
 import (
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 )

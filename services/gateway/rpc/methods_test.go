@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/transport/call/apipath"
+	"tavolo/pkg/bus/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

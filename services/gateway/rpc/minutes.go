@@ -3,7 +3,7 @@ package rpc
 import (
 	"context"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"

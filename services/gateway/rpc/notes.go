@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 
-	"tavolo/internal/privacy/markedtext"
+	"tavolo/pkg/text/markedtext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/usertext"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
@@ -37,7 +37,7 @@ var (
 // CheckNoticeEntry refuses a text that cannot stand in the privacy notice. An empty text passes.
 func CheckNoticeEntry(part eventv1.NoticePart, text string) error {
 	limit := NoticeLimit(part)
-	if over := typed.Excess(text, limit); over > 0 {
+	if over := usertext.Excess(text, limit); over > 0 {
 		return decider.Refuse("workspace/notice-too-long", "over", strconv.Itoa(over), "limit", strconv.Itoa(limit))
 	}
 
@@ -70,7 +70,7 @@ func (*API) checkNotice(_ context.Context, _ *access.Request, cmd *commandv1.Wri
 			return decider.Refuse("command/sealed-by-client")
 		}
 
-		text := typed.Line(entry.GetValue().GetClear())
+		text := usertext.Line(entry.GetValue().GetClear())
 		if err := CheckNoticeEntry(entry.GetPart(), text); err != nil {
 			return err
 		}

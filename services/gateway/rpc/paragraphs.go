@@ -6,11 +6,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/markedtext"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -61,7 +61,7 @@ func (api *API) cutNames(ctx context.Context, _ *access.Request, cmd *commandv1.
 func withEarlierMarks(
 	edit *commandv1.ParagraphEdit, earlier []*apiv1.NotebookParagraph, names *markedtext.Names,
 ) markedtext.Text {
-	text := markedtext.PlainNote(typed.Text(edit.Text.GetClear()))
+	text := markedtext.PlainNote(usertext.Text(edit.Text.GetClear()))
 	for _, wording := range earlier {
 		text = markedtext.Carry(names.Accept(wording.Runs), text)
 		if edit.Layout != nil && slices.ContainsFunc(wording.Runs, (*commandv1.TextRun).GetKeptOut) {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/jointdocument"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
@@ -19,8 +19,8 @@ import (
 // this, because it alone has all revisions in plain text.
 func (api *API) splitPassage(ctx context.Context, _ *access.Request, cmd *commandv1.WritePassage) error {
 	cmd.Pieces = nil
-	text := typed.Text(cmd.Text.GetClear())
-	isTooLong := typed.Excess(text, jointdocument.MaxPassageLength) > 0 // a later step rejects such a text
+	text := usertext.Text(cmd.Text.GetClear())
+	isTooLong := usertext.Excess(text, jointdocument.MaxPassageLength) > 0 // a later step rejects such a text
 	if cmd.Passage == 0 || text == "" || isTooLong {
 		return nil
 	}

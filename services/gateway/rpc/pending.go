@@ -8,12 +8,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/transport/call/ledgercall"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/sealing"
+	"tavolo/pkg/privacy/sealing"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

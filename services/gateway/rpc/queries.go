@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"

@@ -3,7 +3,6 @@ package rpc_test
 import (
 	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,25 +17,25 @@ import (
 // formOf has the files that send a member's entry and leave its form to another file. "" is for a screen on
 // which no member enters words, a ballot or a consent of her own.
 var formOf = map[string]string{
-	"site/decisions/ballothandlers.go":   "site/decisions/slip.html",
-	"site/decisions/paperhandlers.go":    "site/decisions/slip.html",
-	"site/decisions/decisionhandlers.go": "site/decisions/acts.go",
-	"site/group/taskform.go":             "site/group/tasks.go",
-	"site/jointdocument/handlers.go":     "site/jointdocument/draft.go",
-	"site/membership/questions.go":       "site/membership/ask.html",
-	"site/minutes/pagehandlers.go":       "site/minutes/question.html",
-	"site/questionnaires/respondent.go":  "site/questionnaires/question.html",
-	"web/src/deciding/delivered.ts":      "web/src/deciding/voting.tsx",
-	"web/src/meeting/turn.ts":            "web/src/meeting/floor.tsx",
-	"web/src/entering/answer.ts":         "web/src/entering/seat.tsx",
+	"pages/decisions/ballothandlers.go":   "pages/decisions/slip.html",
+	"pages/decisions/paperhandlers.go":    "pages/decisions/slip.html",
+	"pages/decisions/decisionhandlers.go": "pages/decisions/acts.go",
+	"pages/group/taskform.go":             "pages/group/tasks.go",
+	"pages/jointdocument/handlers.go":     "pages/jointdocument/draft.go",
+	"pages/membership/questions.go":       "pages/membership/ask.html",
+	"pages/minutes/pagehandlers.go":       "pages/minutes/question.html",
+	"pages/questionnaires/respondent.go":  "pages/questionnaires/question.html",
+	"client/src/deciding/delivered.ts":    "client/src/deciding/voting.tsx",
+	"client/src/meeting/turn.ts":          "client/src/meeting/floor.tsx",
+	"client/src/entering/answer.ts":       "client/src/entering/seat.tsx",
 
-	"site/confirmation/entries.go":          "", // the management's answer
-	"site/questionnaires/agendahandlers.go": "",
-	"web/src/choosing/hands.tsx":            "",
-	"web/src/deciding/lead.tsx":             "",
-	"web/src/deciding/showofhands.tsx":      "",
-	"web/src/meeting/tasks.tsx":             "", // buttons that take a task or give it back
-	"web/src/parts/unsent.tsx":              "", // it only names what waits
+	"pages/requestanswers/entries.go":        "", // the management's answer
+	"pages/questionnaires/agendahandlers.go": "",
+	"client/src/choosing/hands.tsx":          "",
+	"client/src/deciding/lead.tsx":           "",
+	"client/src/deciding/showofhands.tsx":    "",
+	"client/src/meeting/tasks.tsx":           "", // buttons that take a task or give it back
+	"client/src/parts/unsent.tsx":            "", // it only names what waits
 }
 
 // holdsEntry reports whether a message has a person's words, ballot, side or consent.
@@ -69,14 +68,14 @@ func TestEveryFormOfAMemberSaysWhoReadsIt(t *testing.T) {
 		}
 	}
 	sends := regexp.MustCompile(`(?:commandv1\.|Service/)(?:` + strings.Join(commands, "|") + `)["{]`)
-	isNoMembersScreen := regexp.MustCompile(`_test\.go$|^web/src/(api\.ts|gen/|console/|offline/|past/|sheets/|since/)`)
+	isNoMembersScreen := regexp.MustCompile(`_test\.go$|^client/src/(api\.ts|gen/|console/|offline/|past/|sheets/|since/)`)
 
-	senders, gateway := 0, os.DirFS("..")
+	senders, web := 0, os.DirFS("../../../web")
 	check := func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || isNoMembersScreen.MatchString(path) {
 			return err
 		}
-		source, err := fs.ReadFile(gateway, path)
+		source, err := fs.ReadFile(web, path)
 		if err != nil || !sends.Match(source) {
 			return err
 		}
@@ -85,15 +84,15 @@ func TestEveryFormOfAMemberSaysWhoReadsIt(t *testing.T) {
 		if form, isListed := formOf[path]; isListed && form == "" {
 			return nil
 		} else if isListed {
-			source, err = os.ReadFile(filepath.Join("..", form))
+			source, err = fs.ReadFile(web, form)
 		}
 		if !strings.Contains(string(source), "Readers") {
 			t.Errorf("%s sends %s, and its form does not say who reads that", path, sends.Find(source))
 		}
 		return err
 	}
-	for _, folder := range []string{"site", "web/src"} {
-		if err := fs.WalkDir(gateway, folder, check); err != nil {
+	for _, folder := range []string{"pages", "client/src"} {
+		if err := fs.WalkDir(web, folder, check); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -8,9 +8,9 @@ import (
 
 	"rsc.io/qr"
 
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/wayback"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/recoverywords"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -48,12 +48,12 @@ func (api *API) createRecoveryPhrase(
 
 func newRecoveryPhrase(base string, store func(secretHash []byte) error) (*apiv1.WayBack, error) {
 	return retryWhileTaken(func() (*apiv1.WayBack, error) {
-		words, err := wayback.New()
+		words, err := recoverywords.New()
 		if err != nil {
 			return nil, fmt.Errorf("gateway: generate recovery phrase: %w", err)
 		}
 
-		secret := wayback.Secret(words)
+		secret := recoverywords.Secret(words)
 		if err := store(access.HashSecret(secret)); err != nil {
 			return nil, err
 		}
@@ -131,11 +131,11 @@ func (api *API) recoverAccount(
 		_, secret, _ = strings.Cut(shortcutSecret, ".") // the format is language.secret
 	} else {
 		phrase := strings.TrimPrefix(strings.TrimSpace(req.Words), recoveryPrefix)
-		words, err := wayback.Read(phrase)
+		words, err := recoverywords.Read(phrase)
 		if err != nil {
 			return nil, err
 		}
-		secret = wayback.Secret(words)
+		secret = recoverywords.Secret(words)
 	}
 
 	newDeviceToken := NewToken()

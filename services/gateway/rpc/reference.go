@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"sync"
 
-	"tavolo/pkg/apidoc"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/services/gateway/apidoc"
 	"tavolo/services/gateway/reply"
 )
 

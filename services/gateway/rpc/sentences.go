@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/wording/roletext"
+	"tavolo/pkg/wording/roletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/reply"
 )

@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -80,10 +80,10 @@ func (api *API) signVisit(ctx context.Context, req *access.Request, cmd *command
 	}
 
 	if cmd.Organisation.GetSealed() == nil { // sealing refuses a client's ciphertext
-		organisation := typed.Line(cmd.Organisation.GetClear())
-		if typed.Excess(organisation, MaxOrganisation) > 0 {
+		organisation := usertext.Line(cmd.Organisation.GetClear())
+		if usertext.Excess(organisation, MaxOrganisation) > 0 {
 			return decider.Refuse("visit/organisation-too-long",
-				"limit", strconv.Itoa(MaxOrganisation), "found", strconv.Itoa(typed.Count(organisation)))
+				"limit", strconv.Itoa(MaxOrganisation), "found", strconv.Itoa(usertext.Count(organisation)))
 		}
 		cmd.Organisation = ClearText(organisation)
 	}

@@ -3,8 +3,8 @@ package rpc
 import (
 	"context"
 
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"

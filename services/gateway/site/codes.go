@@ -6,8 +6,8 @@ import (
 	"math/big"
 	"strings"
 
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/ballotcall"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"

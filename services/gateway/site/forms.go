@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/text/usertext"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/reply"
@@ -100,10 +100,10 @@ func (loader FormPageLoader) HandlePost(r *Request) error {
 		return err
 	}
 
-	singleLine := func(name string) string { return typed.Line(values.Get(name)) }
+	singleLine := func(name string) string { return usertext.Line(values.Get(name)) }
 	form := forms.Submission{
 		Command: singleLine("command"), Act: singleLine("do"), Time: singleLine("when"), Initial: values.Get("initial"),
-		Subject: typed.Line(strings.Join(values["who"], " ")),
+		Subject: usertext.Line(strings.Join(values["who"], " ")),
 		Text:    strings.TrimSpace(strings.ReplaceAll(values.Get("text"), "\r\n", "\n")),
 	}
 	if err = loader.submit(r, form); err == nil {

@@ -13,13 +13,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway"
-	. "tavolo/services/gateway/internal/gatewaytest"
-	_ "tavolo/services/gateway/internal/gatewaytest/withpages"
+	. "tavolo/tests/gatewaytest"
+	_ "tavolo/tests/gatewaytest/withpages"
 )
 
 var actForm = regexp.MustCompile(

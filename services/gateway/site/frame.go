@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/typed"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site/doc"
 )
 
 // The frame is the header, tabs, breadcrumbs and footer around a page. It is derived from the page's URL and the
@@ -83,16 +83,16 @@ func (r *Request) trail() doc.Trail {
 	switch {
 	case titles.GetGroup() != "":
 		groupURL := doc.InitiativeAddress(initiativeRef.Workspace, initiativeRef.Initiative, "")
-		trail = r.Locale().GroupTrail(doc.Link{Text: typed.Isolate(titles.Group), Href: groupURL}, activeTab)
+		trail = r.Locale().GroupTrail(doc.Link{Text: usertext.Isolate(titles.Group), Href: groupURL}, activeTab)
 		trail.Ended = titles.Ended
 		// The entity is the meeting, decision, questionnaire or document that the page is about.
 		entityTitle := cmp.Or(titles.Subject, titles.Jointdocument, titles.Summary.GetWording())
 		if entityTitle != "" {
-			trail.Crumbs = append(trail.Crumbs, doc.Link{Text: typed.Isolate(entityTitle), Href: entityURL})
+			trail.Crumbs = append(trail.Crumbs, doc.Link{Text: usertext.Isolate(entityTitle), Href: entityURL})
 		}
 	case request.Initiative == "" && titles.GetDepartment() != "" && r.ReadsEvaluation():
 		departmentAddress := "/w/" + url.PathEscape(r.Workspace()) + "/audit"
-		trail.Crumbs = []doc.Link{{Text: typed.Isolate(titles.Department), Href: departmentAddress}}
+		trail.Crumbs = []doc.Link{{Text: usertext.Isolate(titles.Department), Href: departmentAddress}}
 	}
 
 	// A page has no breadcrumb that links to the page itself.

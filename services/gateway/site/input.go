@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/site/forms"

@@ -6,11 +6,11 @@ import (
 	"net/url"
 	"slices"
 
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site/doc"
 )
 
 // A person has one language, which only the language menu changes. "?lang=" in a link or a bookmark translates one page.

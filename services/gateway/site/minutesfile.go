@@ -3,7 +3,7 @@ package site
 import (
 	"fmt"
 
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/rpc"
@@ -13,7 +13,7 @@ import (
 // follows the rules of a file, and gives the same findings (docs/rules/corrections.md).
 
 // LoadMinutesFile returns the record of a session as it is now, even if its minutes are approved.
-func LoadMinutesFile(r *Request, session string) (*minutes.File, error) {
+func LoadMinutesFile(r *Request, session string) (*minutesfile.File, error) {
 	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
 		Workspace: r.Workspace(), Session: session, AtLeastSequence: r.MinSequence(), WithLaterChanges: true,
 	})
@@ -21,7 +21,7 @@ func LoadMinutesFile(r *Request, session string) (*minutes.File, error) {
 		return nil, err
 	}
 
-	file, err := minutes.Parse("export.json", export.File)
+	file, err := minutesfile.Parse("export.json", export.File)
 	if err != nil {
 		return nil, fmt.Errorf("read the exported minutes: %w", err)
 	}
@@ -29,8 +29,8 @@ func LoadMinutesFile(r *Request, session string) (*minutes.File, error) {
 }
 
 // CorrectWithFile imports a changed file from LoadMinutesFile.
-func CorrectWithFile(r *Request, file *minutes.File, reason string) (*commandv1.Receipt, error) {
-	encoded, err := minutes.JSON(file)
+func CorrectWithFile(r *Request, file *minutesfile.File, reason string) (*commandv1.Receipt, error) {
+	encoded, err := minutesfile.JSON(file)
 	if err != nil {
 		return nil, err
 	}

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/typed"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/doc"
 )
 
 func (r *Request) publicTrail() doc.Trail {
@@ -36,7 +36,7 @@ func (r *Request) publicTrail() doc.Trail {
 
 	department := FindDepartment(&apiv1.ListWorkspacesResponse{Workspaces: workspaces}, r.Workspace())
 	if slices.ContainsFunc(department.Initiatives, (*apiv1.InitiativeSummary).GetPublic) {
-		name := typed.Isolate(cmp.Or(department.Name, department.Id))
+		name := usertext.Isolate(cmp.Or(department.Name, department.Id))
 		trail.Group = doc.Link{Text: name, Href: "/public/" + url.PathEscape(department.Id)}
 		trail.Crumbs = append(trail.Crumbs, trail.Group)
 	}

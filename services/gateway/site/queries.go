@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 

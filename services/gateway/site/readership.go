@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
+	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site/doc"
 )
 
 // LoadReaders returns nil to a caller who may not take part in the group. id begins with that of the group.

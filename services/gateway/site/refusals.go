@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/formats/doc"
 	"tavolo/services/gateway/reply"
-	"tavolo/services/gateway/site/doc"
 )
 
 // ShowProblem renders a form again, with a message that says why the form was not accepted.

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"tavolo/internal/transport/call/apipath"
-	. "tavolo/services/gateway/internal/gatewaytest"
-	"tavolo/services/gateway/web"
+	"tavolo/pkg/bus/call/apipath"
+	. "tavolo/tests/gatewaytest"
+	"tavolo/web/client"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -46,7 +46,7 @@ func TestPagesLoadOnlyLocalStylesAndOneScript(t *testing.T) {
 	page := server.Get(DecisionPage, Ada...)
 	page.WantBodyWithout("style=", "onclick", "http://", "https://")
 
-	deviceScript := `<script type="module" src="` + web.DeviceScript() + `">`
+	deviceScript := `<script type="module" src="` + client.DeviceScript() + `">`
 	if strings.Contains(strings.Replace(page.Body, deviceScript, "", 1), "<script") {
 		t.Errorf("the page has a script besides %s", deviceScript)
 	}
@@ -90,9 +90,13 @@ func TestForms_ContainTheirAccount(t *testing.T) {
 	t.Parallel()
 
 	begin := regexp.MustCompile(`<form method="post"[^\n]*\n([^\n]*)`)
-	files, err := filepath.Glob("*/*.html")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("templates = %v, %v; want some", files, err)
+	var files []string
+	for _, pattern := range []string{"forms/*.html", "../../../pkg/formats/doc/*.html", "../../../web/pages/*/*.html"} {
+		found, err := filepath.Glob(pattern)
+		if err != nil || len(found) == 0 {
+			t.Fatalf("templates in %s = %v, %v; want some", pattern, found, err)
+		}
+		files = append(files, found...)
 	}
 
 	for _, file := range files {
@@ -101,7 +105,7 @@ func TestForms_ContainTheirAccount(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, next := range begin.FindAllStringSubmatch(string(text), -1) {
-			if file != "decisions/paper.html" && next[1] != `{{template "person" $}}` {
+			if !strings.HasSuffix(file, "decisions/paper.html") && next[1] != `{{template "person" $}}` {
 				t.Errorf("%s: a form begins with %s, want the field of the person", file, next[1])
 			}
 		}

@@ -6,9 +6,9 @@ import (
 	"io"
 	"net/http"
 
-	"tavolo/internal/privacy/audience"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/privacy/audience"
 	"tavolo/services/gateway/reply"
-	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 

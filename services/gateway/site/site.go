@@ -14,14 +14,14 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/ops/health"
+	"tavolo/pkg/privacy/audience"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site/doc"
 )
 
 // Site holds the dependencies and settings that the handlers of all server-rendered pages share.
@@ -42,7 +42,7 @@ type Site struct {
 	// Web serves the JavaScript client.
 	Web http.HandlerFunc
 	// ServerState returns the state of the server, if the sender of a request may see it.
-	ServerState func(*http.Request) (upkeep.State, error)
+	ServerState func(*http.Request) (health.State, error)
 	// CodeKey is the HMAC key from which printed one-time codes are derived. It is generated anew at each start.
 	CodeKey []byte
 }

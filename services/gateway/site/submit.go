@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/formats/doc"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 

@@ -5,8 +5,8 @@ import (
 	"net/url"
 	"testing"
 
-	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/site"
+	. "tavolo/tests/gatewaytest"
 )
 
 // The privacy notice stands for every form that uses Submit, because it has both a text and a page for retries.

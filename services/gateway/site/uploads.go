@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"time"
 
-	"tavolo/services/gateway/site/doc"
+	"tavolo/pkg/formats/doc"
 )
 
 // UploadReaders parse uploaded files outside the server's process, because a few kilobytes can unpack to gigabytes.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"tavolo/pkg/catalogue"
-	"tavolo/services/gateway/site/doc"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/text/catalogue"
 )
 
 type voiceKey struct{}

@@ -1,7 +1,7 @@
 package site
 
 import (
-	"tavolo/internal/locale/italy"
+	"tavolo/pkg/domain/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 )

@@ -3,7 +3,7 @@ package summary
 import (
 	"time"
 
-	"tavolo/internal/locale/italy"
+	"tavolo/pkg/domain/italy"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

@@ -11,14 +11,14 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale"
-	"tavolo/internal/privacy/publiclist"
-	"tavolo/internal/wording/gaptext"
-	"tavolo/internal/wording/outcometext"
-	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/feed"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/formats/publiclist"
+	"tavolo/pkg/text/catalogue"
+	"tavolo/pkg/text/locale"
+	"tavolo/pkg/text/placeholder"
+	"tavolo/pkg/text/usertext"
+	"tavolo/pkg/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
@@ -78,7 +78,7 @@ func (n News) Write(lang, pageLink string) (Message, error) {
 		},
 	}
 	if title := publiclist.Title(lang, n.Filter, n.Departments); title != "" {
-		summary.Title = typed.Line(say("feed/summary-title", "what", title))
+		summary.Title = usertext.Line(say("feed/summary-title", "what", title))
 	}
 	for _, entry := range n.Entries {
 		if entry.Kind == feedv1.EntryKind_ENTRY_KIND_RECORD_RESTORED {
@@ -200,7 +200,7 @@ func (n News) waitingItems(lang string) (items []item) {
 }
 
 func (n News) entryItem(lang string, entry *feedv1.Entry) item {
-	title := cmp.Or(outcometext.StruckName(lang, entry.Summary), typed.Isolate(gaptext.Wording(lang, feedv1.Wording(entry))),
+	title := cmp.Or(outcometext.StruckName(lang, entry.Summary), usertext.Isolate(placeholder.Wording(lang, feedv1.Wording(entry))),
 		catalogue.Feeds.Say(lang, "entry/recorded"))
 	lines := append(feed.Brief(lang, entry), n.dayIfEarlier(lang, entry.ClosedAt))
 	return newItem(n.origin(entry.Workspace, entry.Decision), title, n.Base+entry.Page, lines...)
@@ -216,7 +216,7 @@ func (n News) dayIfEarlier(lang string, decidedAt *timestamppb.Timestamp) string
 
 func (n News) rowItem(lang string, row *apiv1.GroupDecision) item {
 	id, summary := row.Decision.GetId(), row.Decision.GetSummary()
-	wording := typed.Isolate(gaptext.Wording(lang, summary.GetWording()))
+	wording := usertext.Isolate(placeholder.Wording(lang, summary.GetWording()))
 	return newItem(n.origin(row.Workspace, id), wording, n.Base+feed.Page(row.Workspace, id),
 		outcometext.AsPublished(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now),
 		n.dayIfEarlier(lang, summary.GetDecidedAt()))
@@ -225,7 +225,7 @@ func (n News) rowItem(lang string, row *apiv1.GroupDecision) item {
 func (n News) meetingItems(lang string) (items []item) {
 	for _, meeting := range n.Meetings {
 		when := locale.Moment(lang, meeting.StartsAt.AsTime())
-		items = append(items, newItem(n.origin(meeting.Workspace, meeting.Session), when, "", typed.Isolate(meeting.Place)))
+		items = append(items, newItem(n.origin(meeting.Workspace, meeting.Session), when, "", usertext.Isolate(meeting.Place)))
 	}
 	return items
 }

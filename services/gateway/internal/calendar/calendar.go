@@ -8,10 +8,10 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/doc"
 )
 
 // Calendar returns a meeting as an iCalendar file (RFC 5545), or ok == false if the meeting has no date. pageURL is the

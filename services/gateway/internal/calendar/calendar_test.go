@@ -11,10 +11,10 @@ import (
 	ics "github.com/arran4/golang-ical"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
+	"tavolo/pkg/formats/doc/doctest"
+	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/internal/doctest"
 )
 
 func appointment(t *testing.T, title string, sequence uint64) []byte {

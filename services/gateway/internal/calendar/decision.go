@@ -6,12 +6,12 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"tavolo/internal/wording/gaptext"
-	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/text/placeholder"
+	"tavolo/pkg/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/site/doc"
 )
 
 // Decision is a public decision in a calendar. It is an all-day event on its deadline, or else on the day it was taken.
@@ -24,7 +24,7 @@ type Decision struct {
 func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp, now time.Time) {
 	summary := d.Decision.GetSummary()
 	words := outcometext.AsPublished(string(loc), summary, outcometext.Names{})
-	wording := gaptext.Wording(string(loc), summary.GetWording())
+	wording := placeholder.Wording(string(loc), summary.GetWording())
 	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+wording
 	progress := outcometext.Progress(string(loc), summary, now)
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/doc"
 )
 
 // Data contains everything that is stored about a person, for their personal data export.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"tavolo/internal/wording/peopletext"
-	"tavolo/internal/wording/roletext"
+	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/wording/peopletext"
+	"tavolo/pkg/wording/roletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/doc"
 )
 
 type markedDecision struct {

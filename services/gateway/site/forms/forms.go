@@ -13,7 +13,7 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/services/gateway/site/doc"
+	"tavolo/pkg/formats/doc"
 )
 
 // Page is a page with forms.

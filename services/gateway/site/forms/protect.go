@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/services/gateway/site/doc"
+	"tavolo/pkg/formats/doc"
 )
 
 // Every page goes through RewriteForms after it is rendered, so that all forms get five guarantees without code of

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/transport/call/announce"
+	"tavolo/pkg/bus/call/announce"
 )
 
 // countPublishInterval is how often this service tells the gateways how many permission changes it has announced. A

@@ -25,9 +25,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/people/internal/keys"
 )
 
@@ -50,7 +50,7 @@ var (
 // Env holds the dependencies that the service gives to the database and its features.
 type Env struct {
 	Keys   *keys.Store
-	Erased *erased.Writer
+	Erased *erasurelist.Writer
 	Bus    *nats.Conn
 	Log    *slog.Logger
 	Now    func() time.Time

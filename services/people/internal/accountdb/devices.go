@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

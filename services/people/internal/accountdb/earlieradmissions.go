@@ -3,7 +3,7 @@ package accountdb
 import (
 	"database/sql"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

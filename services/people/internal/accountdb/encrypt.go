@@ -9,9 +9,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/people/internal/keys"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/storage/sqlite"
 	"tavolo/services/people/internal/keys"
 )
 

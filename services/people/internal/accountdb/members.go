@@ -4,7 +4,7 @@ import (
 	"database/sql"
 	"fmt"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

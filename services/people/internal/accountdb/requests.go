@@ -3,9 +3,9 @@ package accountdb
 import (
 	"strings"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/announce"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // This file has the table request, in which people wait for a facilitator: members on a new device, and newcomers.

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -18,7 +18,7 @@ import (
 
 // withdrawable describes rows that can be withdrawn. In its SQL, "ROW." stands for the row.
 type withdrawable struct {
-	kind  erased.Kind
+	kind  erasurelist.Kind
 	table string
 	ids   []string
 	// isWithdrawn is the condition of a withdrawn row, and withdraw the assignment that makes it true. If they are
@@ -35,7 +35,7 @@ func tag(column string) string { return `substr(hex(ROW.` + column + `), 1, 8)` 
 
 var withdrawables = []withdrawable{
 	{
-		kind: erased.SignIn, table: "device_person", ids: []string{"ROW.device", "ROW.account"},
+		kind: erasurelist.SignIn, table: "device_person", ids: []string{"ROW.device", "ROW.account"},
 		// An expired device is not listed, or one start with a wrong clock would sign everyone out in every backup.
 		listedIf: `EXISTS (SELECT 1 FROM device WHERE id = ROW.device)`,
 		cleanUp: []string{
@@ -44,21 +44,21 @@ var withdrawables = []withdrawable{
 			`DELETE FROM device WHERE id = ?1 AND NOT EXISTS (SELECT 1 FROM device_person WHERE device = id AND account <> ?2)`,
 		},
 	},
-	{kind: erased.Passkey, table: "passkey", ids: []string{"ROW.account", "hex(ROW.id)"}},
-	{kind: erased.Card, table: "card", ids: []string{"ROW.account", tag("secret")}},
-	{kind: erased.RecoveryWords, table: "way_back", ids: []string{"ROW.account", tag("secret")}},
-	{kind: erased.Login, table: "login", ids: []string{"ROW.account", tag("person")}},
-	{kind: erased.Channel, table: "way", ids: []string{"ROW.id"}},
+	{kind: erasurelist.Passkey, table: "passkey", ids: []string{"ROW.account", "hex(ROW.id)"}},
+	{kind: erasurelist.Card, table: "card", ids: []string{"ROW.account", tag("secret")}},
+	{kind: erasurelist.RecoveryWords, table: "way_back", ids: []string{"ROW.account", tag("secret")}},
+	{kind: erasurelist.Login, table: "login", ids: []string{"ROW.account", tag("person")}},
+	{kind: erasurelist.Channel, table: "way", ids: []string{"ROW.id"}},
 	{
-		kind: erased.Invitation, table: "invitation", ids: []string{"ROW.id"},
+		kind: erasurelist.Invitation, table: "invitation", ids: []string{"ROW.id"},
 		isWithdrawn: "ROW.revoked <> 0", withdraw: "revoked = 1, code = NULL",
 	},
 	{
-		kind: erased.Token, table: "token", ids: []string{"ROW.id"},
+		kind: erasurelist.Token, table: "token", ids: []string{"ROW.id"},
 		isWithdrawn: "ROW.withdrawn <> 0", withdraw: "withdrawn = unixepoch()",
 	},
 	{
-		kind: erased.Organisation, table: "organisation", ids: []string{"ROW.id"},
+		kind: erasurelist.Organisation, table: "organisation", ids: []string{"ROW.id"},
 		isWithdrawn: "ROW.address IS NULL", withdraw: "address = NULL",
 	},
 }
@@ -66,7 +66,7 @@ var withdrawables = []withdrawable{
 func ofRow(row, sql string) string { return strings.ReplaceAll(sql, "ROW.", row+".") }
 
 // note returns the statement that notes an entry. undone and grant are SQL expressions.
-func note(kind erased.Kind, ids, undone, grant string) string {
+func note(kind erasurelist.Kind, ids, undone, grant string) string {
 	return fmt.Sprintf(`INSERT INTO unlisted VALUES ('%s', json_array(%s), %s, %s);`, kind, ids, undone, grant)
 }
 
@@ -102,17 +102,17 @@ func withdrawalSchema() string {
 	const right = "ROW.account, ROW.workspace, ROW.initiative"
 	oldRight, newRight := ofRow("OLD", right), ofRow("NEW", right)
 	return schema +
-		trigger("membership", "insert", "TRUE", note(erased.Right, newRight, "NEW.may > 0", "NEW.may")) +
-		trigger("membership", "update", "NEW.may <> OLD.may", note(erased.Right, newRight, "NEW.may > OLD.may", "NEW.may")) +
-		trigger("membership", "delete", "TRUE", note(erased.Right, oldRight, "0", fmt.Sprint(erased.NoMembership))) +
+		trigger("membership", "insert", "TRUE", note(erasurelist.Right, newRight, "NEW.may > 0", "NEW.may")) +
+		trigger("membership", "update", "NEW.may <> OLD.may", note(erasurelist.Right, newRight, "NEW.may > OLD.may", "NEW.may")) +
+		trigger("membership", "delete", "TRUE", note(erasurelist.Right, oldRight, "0", fmt.Sprint(erasurelist.NoMembership))) +
 		trigger("account", "update", "NEW.administers <> OLD.administers",
-			note(erased.Right, "NEW.id, '', ''", "NEW.administers", "NEW.administers")) +
-		trigger("leaving", "delete", "NOT OLD.again", note(erased.Request, "OLD.id", "1", "0"))
+			note(erasurelist.Right, "NEW.id, '', ''", "NEW.administers", "NEW.administers")) +
+		trigger("leaving", "delete", "NOT OLD.again", note(erasurelist.Request, "OLD.id", "1", "0"))
 }
 
 func (c Conn) listWithdrawals() error {
 	query := c.Query(`SELECT kind, ids, undone, may FROM unlisted ORDER BY rowid`)
-	entries, err := sqlq.Values(query, func(row *sql.Rows, entry *erased.Entry) error {
+	entries, err := sqlq.Values(query, func(row *sql.Rows, entry *erasurelist.Entry) error {
 		var ids []byte
 		if err := row.Scan(&entry.Kind, &ids, &entry.Undone, &entry.Grant); err != nil {
 			return err
@@ -141,7 +141,7 @@ func (db *DB) RepeatWithdrawals(ctx context.Context) error {
 			}
 		}
 
-		for _, entry := range db.Erased.Latest(erased.Right) {
+		for _, entry := range db.Erased.Latest(erasurelist.Right) {
 			if err := tx.limitRight(entry); err != nil {
 				return fmt.Errorf("repeat revocation of a right: %w", err)
 			}
@@ -150,7 +150,7 @@ func (db *DB) RepeatWithdrawals(ctx context.Context) error {
 	})
 }
 
-func (w withdrawable) repeat(tx Conn, entry erased.Entry) error {
+func (w withdrawable) repeat(tx Conn, entry erasurelist.Entry) error {
 	if entry.Undone {
 		return nil
 	}
@@ -178,7 +178,7 @@ func (w withdrawable) repeat(tx Conn, entry erased.Entry) error {
 	return nil
 }
 
-func (c Conn) limitRight(entry erased.Entry) error {
+func (c Conn) limitRight(entry erasurelist.Entry) error {
 	if isInstallation := entry.IDs[1] == ""; isInstallation {
 		changed, err := c.Change(`UPDATE account SET administers = 0 WHERE id = ? AND administers > ?`, entry.IDs[0], entry.Grant)
 		if err != nil || !changed {
@@ -192,7 +192,7 @@ func (c Conn) limitRight(entry erased.Entry) error {
 		return err
 	}
 
-	if entry.Grant == erased.NoMembership {
+	if entry.Grant == erasurelist.NoMembership {
 		return c.DeleteMembership(member)
 	}
 	member.Grant = apiv1.Grant(entry.Grant)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/storage/erased"
+	"tavolo/pkg/privacy/erasurelist"
 )
 
 const withdrawableRows = `
@@ -30,7 +30,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func openWithRows(t *testing.T, list *erased.Writer) *DB {
+func openWithRows(t *testing.T, list *erasurelist.Writer) *DB {
 	t.Helper()
 	dir := t.TempDir()
 	must(t, os.Chmod(dir, 0o700))
@@ -45,44 +45,44 @@ func openWithRows(t *testing.T, list *erased.Writer) *DB {
 
 func TestWithdrawalsOutlastARestore(t *testing.T) {
 	const signOut, signIn = `DELETE FROM device_person;`, `INSERT INTO device_person VALUES ('d', 'a');`
-	tested := map[erased.Kind]bool{}
+	tested := map[erasurelist.Kind]bool{}
 	for name, test := range map[string]struct {
-		kind erased.Kind
+		kind erasurelist.Kind
 		// change follows the backup. want is a condition on the restored database.
 		change, want string
 	}{
-		"sign-out":     {erased.SignIn, signOut, `NOT EXISTS (SELECT 1 FROM device)`},
-		"signed in":    {erased.SignIn, signOut + signIn, `(SELECT account FROM device_person) = 'a'`},
-		"expired":      {erased.SignIn, `DELETE FROM device`, `(SELECT account FROM device_person) = 'a'`},
-		"passkey":      {erased.Passkey, `DELETE FROM passkey`, `NOT EXISTS (SELECT 1 FROM passkey)`},
-		"card":         {erased.Card, `DELETE FROM card`, `NOT EXISTS (SELECT 1 FROM card)`},
-		"other login":  {erased.Login, `UPDATE login SET person = x'02'`, `NOT EXISTS (SELECT 1 FROM login)`},
-		"channel":      {erased.Channel, `DELETE FROM way`, `NOT EXISTS (SELECT 1 FROM way)`},
-		"invitation":   {erased.Invitation, `UPDATE invitation SET revoked = 1`, `(SELECT revoked AND code IS NULL FROM invitation)`},
-		"token":        {erased.Token, `UPDATE token SET withdrawn = 5`, `(SELECT withdrawn FROM token) > 0`},
-		"organisation": {erased.Organisation, `UPDATE organisation SET address = NULL`, `(SELECT address IS NULL FROM organisation)`},
+		"sign-out":     {erasurelist.SignIn, signOut, `NOT EXISTS (SELECT 1 FROM device)`},
+		"signed in":    {erasurelist.SignIn, signOut + signIn, `(SELECT account FROM device_person) = 'a'`},
+		"expired":      {erasurelist.SignIn, `DELETE FROM device`, `(SELECT account FROM device_person) = 'a'`},
+		"passkey":      {erasurelist.Passkey, `DELETE FROM passkey`, `NOT EXISTS (SELECT 1 FROM passkey)`},
+		"card":         {erasurelist.Card, `DELETE FROM card`, `NOT EXISTS (SELECT 1 FROM card)`},
+		"other login":  {erasurelist.Login, `UPDATE login SET person = x'02'`, `NOT EXISTS (SELECT 1 FROM login)`},
+		"channel":      {erasurelist.Channel, `DELETE FROM way`, `NOT EXISTS (SELECT 1 FROM way)`},
+		"invitation":   {erasurelist.Invitation, `UPDATE invitation SET revoked = 1`, `(SELECT revoked AND code IS NULL FROM invitation)`},
+		"token":        {erasurelist.Token, `UPDATE token SET withdrawn = 5`, `(SELECT withdrawn FROM token) > 0`},
+		"organisation": {erasurelist.Organisation, `UPDATE organisation SET address = NULL`, `(SELECT address IS NULL FROM organisation)`},
 		"invited again": {
-			erased.Organisation, `UPDATE organisation SET address = NULL; UPDATE organisation SET address = x'02'`,
+			erasurelist.Organisation, `UPDATE organisation SET address = NULL; UPDATE organisation SET address = x'02'`,
 			`(SELECT address FROM organisation) = x'01'`,
 		},
 		"new words": {
-			erased.RecoveryWords, `DELETE FROM way_back; INSERT INTO way_back VALUES ('a', x'02', 1)`,
+			erasurelist.RecoveryWords, `DELETE FROM way_back; INSERT INTO way_back VALUES ('a', x'02', 1)`,
 			`NOT EXISTS (SELECT 1 FROM way_back)`,
 		},
-		"right deleted": {erased.Right, `DELETE FROM membership`, `NOT EXISTS (SELECT 1 FROM membership)`},
-		"blocked":       {erased.Right, `UPDATE membership SET may = 0`, `(SELECT may FROM membership) = 0`},
-		"installation":  {erased.Right, `UPDATE account SET administers = 0`, `NOT (SELECT administers FROM account)`},
+		"right deleted": {erasurelist.Right, `DELETE FROM membership`, `NOT EXISTS (SELECT 1 FROM membership)`},
+		"blocked":       {erasurelist.Right, `UPDATE membership SET may = 0`, `(SELECT may FROM membership) = 0`},
+		"installation":  {erasurelist.Right, `UPDATE account SET administers = 0`, `NOT (SELECT administers FROM account)`},
 		"partly given again": {
-			erased.Right, `UPDATE membership SET may = 0; UPDATE membership SET may = 2`, `(SELECT may FROM membership) = 2`,
+			erasurelist.Right, `UPDATE membership SET may = 0; UPDATE membership SET may = 2`, `(SELECT may FROM membership) = 2`,
 		},
 		"given more": {
-			erased.Right, `UPDATE membership SET may = 0; UPDATE membership SET may = 4`, `(SELECT may FROM membership) = 3`,
+			erasurelist.Right, `UPDATE membership SET may = 0; UPDATE membership SET may = 4`, `(SELECT may FROM membership) = 3`,
 		},
 	} {
 		tested[test.kind] = true
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			list, err := erased.Open(erased.Options{Dir: t.TempDir()})
+			list, err := erasurelist.Open(erasurelist.Options{Dir: t.TempDir()})
 			must(t, err)
 			live, restored := openWithRows(t, list), openWithRows(t, list)
 			must(t, live.Exec(t.Context(), test.change))

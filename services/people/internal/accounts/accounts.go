@@ -3,8 +3,8 @@
 package accounts
 
 import (
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/people/internal/accountdb"
 )

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/locale/italy"
+	"tavolo/pkg/domain/italy"
 	"tavolo/services/people/internal/accountdb"
 )
 

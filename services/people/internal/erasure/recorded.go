@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 )

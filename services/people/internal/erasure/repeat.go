@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/storage/erased"
+	"tavolo/pkg/privacy/erasurelist"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/keys"
@@ -12,7 +12,7 @@ import (
 
 // listRequest lists a plan without its reason, which is a text about the person.
 func (e *Eraser) listRequest(plan erasurePlan) error {
-	return e.db.Erased.Add(erased.Entry{Kind: erased.Request, IDs: []string{plan.id}, Plan: erased.Plan{
+	return e.db.Erased.Add(erasurelist.Entry{Kind: erasurelist.Request, IDs: []string{plan.id}, Plan: erasurelist.Plan{
 		Account: plan.account, Workspace: plan.workspace, Initiative: plan.initiative, Participant: plan.participant,
 		Due: plan.due, Begun: plan.begun,
 	}})
@@ -24,9 +24,9 @@ func (e *Eraser) listPerson(plan erasurePlan, accounts []string, participants []
 		seats = append(seats, []string{p.Workspace, p.Initiative, p.Participant})
 	}
 
-	var entries []erased.Entry
+	var entries []erasurelist.Entry
 	for _, account := range accounts {
-		entry := erased.Entry{Account: account, Seats: seats}
+		entry := erasurelist.Entry{Account: account, Seats: seats}
 		if account != "" && plan.workspace != "" { // the account may live on, and join this workspace again
 			entry.Workspace, entry.At = plan.workspace, e.db.Now().UnixMicro()
 		}
@@ -46,7 +46,7 @@ func (e *Eraser) applyList(ctx context.Context) error {
 	}
 
 	return e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		for _, entry := range e.db.Erased.Latest(erased.Request) {
+		for _, entry := range e.db.Erased.Latest(erasurelist.Request) {
 			if e.db.Erased.HasWorkspace(entry.Plan.Workspace) {
 				continue
 			}
@@ -58,7 +58,7 @@ func (e *Eraser) applyList(ctx context.Context) error {
 	})
 }
 
-func repeatRequest(tx *accountdb.Tx, entry erased.Entry) error {
+func repeatRequest(tx *accountdb.Tx, entry erasurelist.Entry) error {
 	id, listed := entry.IDs[0], entry.Plan
 	if entry.Undone {
 		return tx.Exec(`DELETE FROM leaving WHERE id = ?`, id)

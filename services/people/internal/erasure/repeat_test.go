@@ -3,8 +3,8 @@ package erasure_test
 import (
 	"testing"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/privacy/erasurelist"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/people/internal/peopletest"
@@ -14,7 +14,7 @@ import (
 func backUp(s *Server) (restore func()) {
 	s.Stop()
 	files := s.Files()
-	delete(files, erased.FileName)
+	delete(files, erasurelist.FileName)
 	s.Restart()
 
 	return func() {

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -89,8 +89,8 @@ func (e *Eraser) requestErasure(
 // validateReason validates a request to erase another person, and returns who requested the erasure and why. People who
 // request their own erasure need no reason, so the result is then nil.
 func validateReason(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
-	reason := typed.Text(req.Reason)
-	excessCharacters := typed.Excess(reason, maxReasonCharacters)
+	reason := usertext.Text(req.Reason)
+	excessCharacters := usertext.Excess(reason, maxReasonCharacters)
 	switch {
 	case req.Account != "": // Account is set only if people request their own erasure
 		return nil, nil

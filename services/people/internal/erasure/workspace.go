@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/internal/storage/erased"
+	"tavolo/pkg/privacy/erasurelist"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/evaluation"
 )
 
 // EraseWorkspace deletes what a stopped database has about a department, and the accounts that have no right elsewhere.
 // It is idempotent. The tables come from the schema, so that it also covers those that are added later.
-func EraseWorkspace(ctx context.Context, db *accountdb.DB, list *erased.Writer, workspace string) error {
+func EraseWorkspace(ctx context.Context, db *accountdb.DB, list *erasurelist.Writer, workspace string) error {
 	err := db.Write(ctx, func(conn accountdb.Conn) error {
 		if err := conn.Exec(`PRAGMA defer_foreign_keys = ON`); err != nil { // the tables come in no particular order
 			return err
@@ -42,8 +42,8 @@ func tablesWithColumn(conn accountdb.Conn, column string) ([]string, error) {
 }
 
 // accountsOfWorkspace includes the accounts whose right has ended earlier. Only the list may still know of those.
-func accountsOfWorkspace(conn accountdb.Conn, list *erased.Writer, workspace string) (accounts []string, err error) {
-	for _, right := range list.Latest(erased.Right) {
+func accountsOfWorkspace(conn accountdb.Conn, list *erasurelist.Writer, workspace string) (accounts []string, err error) {
+	for _, right := range list.Latest(erasurelist.Right) {
 		if right.IDs[1] == workspace {
 			accounts = append(accounts, right.IDs[0])
 		}
@@ -90,8 +90,8 @@ func deleteWorkspaceRows(conn accountdb.Conn, workspace string) error {
 }
 
 // removeAccounts lists the accounts that it deletes, or a restore would take them for lost and fill them in.
-func removeAccounts(tx *accountdb.Tx, list *erased.Writer, accounts []string, workspace string) error {
-	var entries []erased.Entry
+func removeAccounts(tx *accountdb.Tx, list *erasurelist.Writer, accounts []string, workspace string) error {
+	var entries []erasurelist.Entry
 	for _, account := range accounts {
 		if err := removeFromWorkspace(tx, account, workspace); err != nil {
 			return err
@@ -108,7 +108,7 @@ func removeAccounts(tx *accountdb.Tx, list *erased.Writer, accounts []string, wo
 		if err := tx.Exec(`DELETE FROM leaving WHERE account = ?`, account); err != nil {
 			return err
 		}
-		entries = append(entries, erased.Entry{Account: account, Workspace: workspace})
+		entries = append(entries, erasurelist.Entry{Account: account, Workspace: workspace})
 	}
 
 	return list.Add(entries...)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"

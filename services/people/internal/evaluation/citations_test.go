@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/people/internal/peopletest"
 )

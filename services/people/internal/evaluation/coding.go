@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/usertext"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/valid"
@@ -102,9 +102,9 @@ func (c classifications) classifyRoles(
 
 // trimAndCheckRole first trims the evaluator's reason in place.
 func trimAndCheckRole(classification *peoplev1.Coded) error {
-	classification.Reason = strings.TrimSpace(typed.Text(classification.Reason))
+	classification.Reason = strings.TrimSpace(usertext.Text(classification.Reason))
 
-	excessCharacters := typed.Excess(classification.Reason, maxReasonCharacters)
+	excessCharacters := usertext.Excess(classification.Reason, maxReasonCharacters)
 	switch {
 	case !valid.ID(classification.Decision) || !slices.Contains(allowedRoles, classification.Role):
 		return valid.ErrMalformed

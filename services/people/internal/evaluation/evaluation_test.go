@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/people/internal/peopletest"
 )

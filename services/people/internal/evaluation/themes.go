@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/usertext"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/valid"
 )
@@ -80,9 +80,9 @@ func (c classifications) firstTwoEvaluatorsDone(ctx context.Context, req *people
 //   - Reason is the theme;
 //   - Role says whether the text was given a theme or skipped.
 func checkTheme(assignment *peoplev1.Coded) error {
-	assignment.Reason = typed.Line(assignment.Reason)
+	assignment.Reason = usertext.Line(assignment.Reason)
 
-	excessCharacters := typed.Excess(assignment.Reason, maxThemeCharacters)
+	excessCharacters := usertext.Excess(assignment.Reason, maxThemeCharacters)
 	hasValidMarker := assignment.Role == themeMarker || assignment.Role == roleOfSkippedItem
 	switch {
 	case !valid.ID(assignment.Decision) || !hasValidMarker:

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/keys"
 	. "tavolo/services/people/internal/peopletest"
@@ -20,7 +20,7 @@ func TestRetriedErasureStillRewritesTheFile(t *testing.T) {
 
 	store := OK(keys.Open(s.Dir))(t)
 	defer store.Close()
-	store.Erased = OK(erased.Open(erased.Options{Dir: s.Dir}))(t)
+	store.Erased = OK(erasurelist.Open(erasurelist.Options{Dir: s.Dir}))(t)
 	defer store.Erased.Close()
 	db := s.OpenDB("keys.db")
 	defer db.Close()

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // Destroy destroys keys without listing them, and ignores unknown ids.

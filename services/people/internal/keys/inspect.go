@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

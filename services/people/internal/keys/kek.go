@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/storage/atomicfile"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/erase"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/atomicfile"
+	"tavolo/pkg/storage/shred"
 )
 
 // The key encryption key (KEK) has its own file with one line: the word tavolo-kek, the epoch and the secret as 64
@@ -223,7 +223,7 @@ func (s *Store) reloadKEK() error {
 
 // destroyFile overwrites and deletes the file of a retired key-encryption key.
 func (s *Store) destroyFile(path string) error {
-	if err := erase.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := shred.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("destroy retired key-encryption key: %w", err)
 	}
 	return atomicfile.SyncDir(s.dir)

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/people"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/keys"

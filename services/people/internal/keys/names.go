@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"tavolo/internal/privacy/markedtext"
+	"tavolo/pkg/text/markedtext"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/valid"

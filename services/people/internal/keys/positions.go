@@ -3,16 +3,16 @@ package keys
 import (
 	"slices"
 
-	"tavolo/internal/storage/erased"
+	"tavolo/pkg/privacy/erasurelist"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
 // The views find the unmarked occurrences of a name before its key is destroyed. The list of erasures keeps their
 // positions, and every decrypted text comes with its own.
 
-func positionEntries(positions []*peoplev1.NamePosition) (entries []erased.Entry) {
+func positionEntries(positions []*peoplev1.NamePosition) (entries []erasurelist.Entry) {
 	for _, p := range positions {
-		entries = append(entries, erased.Entry{Name: erased.NamePosition{
+		entries = append(entries, erasurelist.Entry{Name: erasurelist.NamePosition{
 			Key: p.KeyId, Word: p.Word, Words: p.Words, Initiative: p.Initiative, Participants: p.Participants,
 			InNotes: p.InNotes,
 		}})

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // ShortIDLetter is the prefix of the short participant ids that this service assigns, as in "t12". It is the same for

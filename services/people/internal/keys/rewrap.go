@@ -4,8 +4,8 @@ import (
 	"context"
 	"database/sql"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // maxRewrapBatch is how many keys Rewrap reads at once.

@@ -18,11 +18,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/sqlite"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // schema creates the tables of keys.db. The table "key" keeps its rowid, so that new rows are appended to the last
@@ -72,7 +72,7 @@ type Store struct {
 	// KEK is the key-encryption key. It wraps the keys in this store and in the process's other key stores.
 	KEK *vault.KEK
 	// Erased is the list of erasures. It must be set before the store encrypts or destroys anything.
-	Erased *erased.Writer
+	Erased *erasurelist.Writer
 
 	db  *sqlite.DB
 	dir string

@@ -16,10 +16,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/faults"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/testkit/diskfaults"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
@@ -223,7 +223,7 @@ func TestDestroyedKeyIsInNoFile(t *testing.T) {
 // The same for a raw image of the disk, including free blocks.
 func TestDestroyedKeyIsErasedFromDisk(t *testing.T) {
 	t.Parallel()
-	disk := faults.Mounted(t, 32)
+	disk := diskfaults.Mounted(t, 32)
 	testDestroy(StartIn(t, disk.Dir), func() string { return string(withoutEmptyBlocks(disk.Raw(t))) })
 }
 

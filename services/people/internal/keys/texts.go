@@ -9,12 +9,12 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
-	"tavolo/pkg/vault"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/privacy/vault"
+	"tavolo/pkg/text/usertext"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/valid"
@@ -120,9 +120,9 @@ func validateSealRequest(req *peoplev1.SealRequest) error {
 			return decider.Refuse("people/text-empty", "number", strconv.Itoa(position))
 		}
 
-		if excessCharacters := typed.Excess(text.Text, typed.MaxText); excessCharacters > 0 {
+		if excessCharacters := usertext.Excess(text.Text, usertext.MaxText); excessCharacters > 0 {
 			return decider.Refuse("people/text-too-long", "over", strconv.Itoa(excessCharacters),
-				"number", strconv.Itoa(position), "limit", strconv.Itoa(typed.MaxText))
+				"number", strconv.Itoa(position), "limit", strconv.Itoa(usertext.MaxText))
 		}
 	}
 
@@ -226,8 +226,8 @@ func (t encryptionHandler) destroy(
 
 	entries := positionEntries(req.FoundNames)
 	for _, w := range req.Withdrawals {
-		entries = append(entries, erased.Entry{
-			Kind: erased.Kind(w.Kind), IDs: w.Ids, Undone: w.Undone, Sequence: w.Sequence, At: w.RecordedAt,
+		entries = append(entries, erasurelist.Entry{
+			Kind: erasurelist.Kind(w.Kind), IDs: w.Ids, Undone: w.Undone, Sequence: w.Sequence, At: w.RecordedAt,
 		})
 	}
 	if err := t.store.Erased.Add(entries...); err != nil {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // DestroyWorkspace destroys all keys and pseudonyms of a workspace. It leaves no rows behind, because they would prove

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/people/internal/accountdb"
 )
 

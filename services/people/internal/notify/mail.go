@@ -18,8 +18,8 @@ import (
 	"github.com/google/uuid"
 	gomail "github.com/wneessen/go-mail"
 
-	"tavolo/internal/transport/outgoing"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/ops/outgoing"
+	"tavolo/pkg/text/usertext"
 )
 
 // Mail holds the settings of the department's own mail server, through which all e-mail is sent.
@@ -153,7 +153,7 @@ func (m *Mail) newMessageWithoutBody(to string, content message) (*gomail.Msg, e
 	email := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
 	from := netmail.Address{Name: "Tavolo", Address: m.From}
 	if content.sender != "" {
-		from.Name = typed.Line(content.sender) + " via Tavolo"
+		from.Name = usertext.Line(content.sender) + " via Tavolo"
 	}
 	if isMailAddress(content.replyTo) {
 		_ = email.ReplyTo(content.replyTo) // an error is harmless, because the body also names this address

@@ -11,10 +11,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/locale"
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/wording/outcometext"
-	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/text/catalogue"
+	"tavolo/pkg/text/locale"
+	"tavolo/pkg/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/people/internal/keys"

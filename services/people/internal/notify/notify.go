@@ -19,10 +19,10 @@ import (
 	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/ops/outgoing"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/erasure"

@@ -18,9 +18,9 @@ import (
 
 	webpush "github.com/SherClockHolmes/webpush-go"
 
-	"tavolo/internal/transport/outgoing"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/outside"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/ops/outgoing"
+	"tavolo/pkg/ops/safehttp"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/valid"
@@ -47,8 +47,8 @@ type pusher struct {
 
 func openPusher(ctx context.Context, db *accountdb.DB, o Options) (*pusher, error) {
 	// This HTTP client calls the browsers' push services. It fails with the given error for a private address.
-	client := outside.NewClient(o.AllowLoopback, decider.Refuse("account/browser-malformed"))
-	p := &pusher{contact: o.PublicURL, client: o.Hold.Guard(outside.WithProxy(client, o.Proxy))}
+	client := safehttp.NewClient(o.AllowLoopback, decider.Refuse("account/browser-malformed"))
+	p := &pusher{contact: o.PublicURL, client: o.Hold.Guard(safehttp.WithProxy(client, o.Proxy))}
 	if !strings.HasPrefix(p.contact, "https:") { // the contact must be an https URL
 		p.contact = "https://localhost"
 	}
@@ -87,7 +87,7 @@ type subscription struct {
 // encodeSubscription fails with account/browser-malformed if the endpoint is malformed or in a private network, or if
 // the keys are invalid. allowLoopback permits an endpoint on localhost, for tests.
 func encodeSubscription(browser *apiv1.PushBrowser, allowLoopback bool) (string, error) {
-	isMalformed, isPrivateAddress := outside.Check(browser.Endpoint, allowLoopback)
+	isMalformed, isPrivateAddress := safehttp.Check(browser.Endpoint, allowLoopback)
 	secret, secretErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.Auth, "="))
 	publicKey, keyErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.P256Dh, "="))
 	if keyErr == nil {
@@ -160,7 +160,7 @@ func (p *pusher) send(ctx context.Context, address string, content message, mark
 		return retryLater, err
 	}
 
-	const timeout, maxResponseBytes = outside.Within, outside.AnswerMost // the limits for all outgoing HTTP requests
+	const timeout, maxResponseBytes = safehttp.Within, safehttp.AnswerMost // the limits for all outgoing HTTP requests
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/transport/outgoing"
-	"tavolo/pkg/upkeep"
+	"tavolo/pkg/ops/health"
+	"tavolo/pkg/ops/outgoing"
 )
 
 const (
@@ -44,7 +44,7 @@ type Deliveries struct {
 }
 
 func (d Deliveries) isDown() bool {
-	return upkeep.Mail{Sent: d.Sent, Failed: d.Failed, UnknownRecipients: d.UnknownRecipients}.IsDown()
+	return health.Mail{Sent: d.Sent, Failed: d.Failed, UnknownRecipients: d.UnknownRecipients}.IsDown()
 }
 
 // outcome is the result of sending a message.

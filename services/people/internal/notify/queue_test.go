@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/transport/outgoing"
+	"tavolo/pkg/ops/outgoing"
 )
 
 var (

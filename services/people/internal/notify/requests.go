@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/outcomes/requeststage"
+	"tavolo/pkg/readmodel/requeststage"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

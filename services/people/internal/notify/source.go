@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/erasure"

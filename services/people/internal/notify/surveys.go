@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/questionnaire"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/locale/italy"
+	"tavolo/pkg/domain/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -18,11 +18,11 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call"
-	"tavolo/internal/transport/call/announce"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/bus/call"
+	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/people"
 )
 

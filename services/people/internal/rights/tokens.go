@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -65,7 +65,7 @@ func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, 
 		return nil, valid.ErrMalformed
 	}
 
-	if typed.Line(settings.Name) == "" {
+	if usertext.Line(settings.Name) == "" {
 		return nil, decider.Refuse("token/name-missing")
 	}
 	name, err := valid.Name(settings.Name)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"database/sql"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/valid"

@@ -3,7 +3,7 @@ package signin_test
 import (
 	"testing"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/people/internal/peopletest"

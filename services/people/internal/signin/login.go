@@ -13,10 +13,10 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/outside"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/ops/safehttp"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -80,8 +80,8 @@ func LoginEndpoints(db *accountdb.DB, provider *Login, publicURL string, loopbac
 	if provider != nil {
 		errNotPublic := errors.New("the OpenID provider's address is not a public IP address")
 		// The client refuses to connect to private addresses, except those in provider.Internal.
-		client := outside.NewClient(loopback, errNotPublic, provider.Internal...)
-		l.client = outside.WithProxy(client, proxy)
+		client := safehttp.NewClient(loopback, errNotPublic, provider.Internal...)
+		l.client = safehttp.WithProxy(client, proxy)
 	}
 
 	return []bus.Endpoint{

@@ -14,7 +14,7 @@ import (
 
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
 
-	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/pkg/bus/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"

@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/usertext"
 )
 
 const (
@@ -51,11 +51,11 @@ func IsSHA256(b []byte) bool { return len(b) == sha256.Size }
 // Name normalizes the name of a person or an API token to one trimmed line. It fails with account/name-missing or
 // account/name-too-long.
 func Name(name string) (string, error) {
-	line := typed.Line(name)
+	line := usertext.Line(name)
 	if line == "" || !utf8.ValidString(name) {
 		return "", decider.Refuse("account/name-missing")
 	}
-	if excessCharacters := typed.Excess(line, maxNameCharacters); excessCharacters > 0 {
+	if excessCharacters := usertext.Excess(line, maxNameCharacters); excessCharacters > 0 {
 		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(excessCharacters))
 	}
 

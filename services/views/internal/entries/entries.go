@@ -13,12 +13,12 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

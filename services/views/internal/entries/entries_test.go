@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/readmodel/outcomesummary"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/entrycontent"

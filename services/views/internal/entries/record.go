@@ -9,13 +9,13 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/session"
 	"tavolo/pkg/domain/workspace"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/entrycontent"
 	"tavolo/services/views/internal/store"

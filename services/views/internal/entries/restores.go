@@ -9,7 +9,7 @@ import (
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/workspace"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/formats/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

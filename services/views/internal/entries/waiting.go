@@ -3,8 +3,8 @@ package entries
 import (
 	"context"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/store"
 )

@@ -12,7 +12,7 @@ import (
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
-	"tavolo/pkg/feed"
+	"tavolo/pkg/formats/feed"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/present"

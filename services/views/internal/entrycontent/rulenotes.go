@@ -1,7 +1,7 @@
 package entrycontent
 
 import (
-	"tavolo/internal/wording/rulenotes"
+	"tavolo/pkg/wording/rulenotes"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

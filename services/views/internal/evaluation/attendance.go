@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/tables"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"

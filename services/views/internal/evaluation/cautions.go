@@ -8,12 +8,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/wording/cautiontext"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/workspace"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/wording/cautiontext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 )
@@ -104,7 +104,7 @@ func (s *selection) localCautions(ctx context.Context, d department, cautions []
 
 // signedCautions is localCautions for a file, which has only single years and the whole record. isKnown is false if it
 // has none of those that are needed.
-func (s *selection) signedCautions(file *region.Department, cautions []*apiv1.Caution) (_ []*apiv1.Caution, isKnown bool) {
+func (s *selection) signedCautions(file *regioninbox.Department, cautions []*apiv1.Caution) (_ []*apiv1.Caution, isKnown bool) {
 	if !s.isAnsweredBy(file, needs{year: true}) {
 		return cautions, false
 	}

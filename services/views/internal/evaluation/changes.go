@@ -6,8 +6,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/latechange"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -30,7 +30,7 @@ func howAdded(vote *decision.State) apiv1.LateChangeKind {
 		return apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING
 	}
 	for _, change := range slices.Backward(vote.LateChanges) {
-		if change.Kind == late.OutcomeAdded || change.Kind == late.OutcomeReplaced {
+		if change.Kind == latechange.OutcomeAdded || change.Kind == latechange.OutcomeReplaced {
 			return apiv1.LateChangeKind(change.Kind)
 		}
 	}
@@ -40,7 +40,7 @@ func howAdded(vote *decision.State) apiv1.LateChangeKind {
 // changesBehind tells a removed outcome from a cancelled vote, because both have the same code.
 func changesBehind(finding *apiv1.FindingView, vote *decision.State) []*eventv1.OutcomeChange {
 	isThisRemoval := func(change decision.LateChange) bool {
-		return change.Kind == late.OutcomeTakenBack && change.At.Equal(finding.At.AsTime())
+		return change.Kind == latechange.OutcomeTakenBack && change.At.Equal(finding.At.AsTime())
 	}
 
 	switch code := evidence.Code(finding.Code); {

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
 )

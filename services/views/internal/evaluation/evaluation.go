@@ -19,15 +19,15 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/roles"
@@ -132,9 +132,9 @@ type selection struct {
 	// matter limits a first page to one row.
 	matter eventv1.Matter
 	// summaries are the departments whose signed files have version 1.
-	summaries []*region.Department
+	summaries []*regioninbox.Department
 	// leftOut are the departments whose signed files do not answer the request.
-	leftOut []*region.Department
+	leftOut []*regioninbox.Department
 }
 
 // department is a workspace and its region. For a department on another server, signed is set, and the workspace has

@@ -12,14 +12,14 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/figures/paths"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/domain/evidence/evidencetest"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/readmodel/evidence/evidencetest"
+	"tavolo/pkg/readmodel/itempaths"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"
@@ -131,7 +131,7 @@ func TestEvidenceQueriesFilterAlike(t *testing.T) {
 			}).Headlines[0]
 
 			got.decisions += int(headline.Basis.Decisions)
-			got.items += int(paths.Raised(headline.Path.All))
+			got.items += int(itempaths.Raised(headline.Path.All))
 
 			found := viewstest.Call(server, query.ListFindings,
 				&apiv1.ListFindingsRequest{Workspace: ws, Initiative: "nowhere", Scope: req.Scope, Kind: req.Kind})

@@ -10,13 +10,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/paths"
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/followup"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/readmodel/itempaths"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
@@ -37,8 +37,8 @@ func (s *selection) firstPageCounts(page *evidence.FirstPage, path *apiv1.Path) 
 		},
 		Proposals: &apiv1.UsersProposals{
 			Raised: uint32(proposals.Raised), Passed: uint32(proposals.Passed), Failed: uint32(proposals.Failed),
-			AllItems:     paths.Raised(path.All),
-			Unattributed: paths.Raised(path.All) - paths.Raised(path.Users) - paths.Raised(path.Others),
+			AllItems:     itempaths.Raised(path.All),
+			Unattributed: itempaths.Raised(path.All) - itempaths.Raised(path.Users) - itempaths.Raised(path.Others),
 		},
 	}
 
@@ -162,7 +162,7 @@ func (s *selection) addFirstPageWords(
 func omitWaitingQuotes(rows []*apiv1.MatterRow) {
 	for _, row := range rows {
 		for _, part := range row.Parts {
-			part.Latest = slices.DeleteFunc(part.Latest, func(q *apiv1.Quote) bool { return q.Wording == gaptext.Waiting })
+			part.Latest = slices.DeleteFunc(part.Latest, func(q *apiv1.Quote) bool { return q.Wording == placeholder.Waiting })
 		}
 	}
 }
@@ -197,7 +197,7 @@ func addOutcomes(ctx context.Context, ws *store.Workspace, quotes []*apiv1.Quote
 		if err := errors.Join(thenErr, todayErr); err != nil {
 			return err
 		}
-		if then == nil || today == nil || quote.Wording == gaptext.Waiting {
+		if then == nil || today == nil || quote.Wording == placeholder.Waiting {
 			continue
 		}
 

@@ -7,9 +7,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )

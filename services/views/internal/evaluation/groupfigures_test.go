@@ -11,10 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider/decidertest"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider/decidertest"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/store"
 )
 

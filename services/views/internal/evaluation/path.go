@@ -1,7 +1,7 @@
 package evaluation
 
 import (
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -3,8 +3,8 @@ package evaluation
 import (
 	"testing"
 
-	"tavolo/internal/figures/paths"
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/readmodel/itempaths"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/viewstest"
 )
@@ -18,7 +18,7 @@ func TestListHeadlines_OnlyPublicLeavesOutOtherGroups(t *testing.T) {
 		list := viewstest.Call(server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{
 			Workspace: "dsm", OnlyPublic: onlyPublic, Period: &apiv1.EvidencePeriod{CaughtUp: true},
 		})
-		return []uint32{list.Basis.Decisions, paths.Raised(list.Headlines[0].Path.All)}
+		return []uint32{list.Basis.Decisions, itempaths.Raised(list.Headlines[0].Path.All)}
 	}
 
 	viewstest.Equal(t, "decisions and items of all groups", counts(false), []uint32{3, 3})

@@ -7,13 +7,13 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/peopletable"
-	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/readmodel/peopletable"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/roles"
 	"tavolo/services/views/internal/store"

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/disclosure"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
 )
 
 func TestPublication_WithholdsFindingsByGroupAndYear(t *testing.T) {

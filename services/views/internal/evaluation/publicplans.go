@@ -8,12 +8,12 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/figurefiles"
+	"tavolo/pkg/formats/signedfigures"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
@@ -34,7 +34,7 @@ func (s *selection) presentAmongOthers(
 	if s.withSmallCounts {
 		threshold = 0
 	}
-	region.LimitFirstPage(headline, threshold)
+	regioninbox.LimitFirstPage(headline, threshold)
 
 	plans, err := latestPublicPlans(ctx, today, votes)
 	if err != nil {
@@ -46,7 +46,7 @@ func (s *selection) presentAmongOthers(
 		return err
 	}
 
-	headline.PublicPlans = figurefiles.PublicPlans(plans)
+	headline.PublicPlans = signedfigures.PublicPlans(plans)
 	return today.Decrypter().Build(ctx, func(decrypt present.Decrypt) { headline.Name = decrypt(settings.Workspace.Name) })
 }
 
@@ -81,7 +81,7 @@ func latestPublicPlans(ctx context.Context, ws *store.Workspace, votes []evidenc
 		}
 
 		plans = append(plans, &apiv1.Quote{Decision: vote.Decision, At: timestamppb.New(vote.ClosedAt)})
-		if len(plans) == figurefiles.MaxPublicPlans {
+		if len(plans) == signedfigures.MaxPublicPlans {
 			break
 		}
 	}

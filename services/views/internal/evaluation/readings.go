@@ -5,10 +5,10 @@ import (
 	"database/sql"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )

@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/locale/alphabet"
 	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/text/alphabet"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )
@@ -70,7 +70,7 @@ func (s *selection) addReceived(need needs) (leftOut uint32, err error) {
 }
 
 // isAnsweredBy reports whether a file can answer the request's filters and instant, whatever its period.
-func (s *selection) isAnsweredBy(file *region.Department, need needs) bool {
+func (s *selection) isAnsweredBy(file *regioninbox.Department, need needs) bool {
 	hasUnsignedFilter := s.Initiative != "" || s.Session != "" || s.Stage != 0 || s.Kind != 0 || s.Period.GetOrigin() != 0
 	isAnswerable := !need.decisions && !hasUnsignedFilter && !s.reader.IsPast() && !(need.year && s.filtersByLabel())
 	isAboutNow := s.reader.Now().Sub(s.asOf) < pinnedNow
@@ -99,7 +99,7 @@ func (s *selection) leftOutMessages() (messages []*apiv1.ReceivedDepartment) {
 	return withDistinctNames(messages)
 }
 
-func receivedMessage(d *region.Department, regionName string) *apiv1.ReceivedDepartment {
+func receivedMessage(d *regioninbox.Department, regionName string) *apiv1.ReceivedDepartment {
 	if found, ok := territory.Find(regionName); ok {
 		regionName = found.It
 	}

@@ -5,16 +5,16 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/figures/region"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 // signedDepartment answers from a signed file what a local department answers from its tables, in the same values.
 type signedDepartment struct {
-	region.Excerpt
-	file *region.Department
+	regioninbox.Excerpt
+	file *regioninbox.Department
 	// counts are the decisions that pass the request's filters.
 	counts []roleCount
 }
@@ -25,7 +25,7 @@ type roleCount struct {
 	evidence.Tally
 }
 
-func (s *selection) newSignedDepartment(file *region.Department, excerpt region.Excerpt) *signedDepartment {
+func (s *selection) newSignedDepartment(file *regioninbox.Department, excerpt regioninbox.Excerpt) *signedDepartment {
 	d := &signedDepartment{Excerpt: excerpt, file: file}
 	for _, quarter := range excerpt.Quarters {
 		for _, tally := range quarter.Tallies {
@@ -55,7 +55,7 @@ func (d *signedDepartment) addSurveyFacts(facts *evidence.Department) {
 		facts.Met, facts.Tools = facts.Met || quarter.Met, facts.Tools || quarter.Tools
 		facts.Engages, facts.Unsaid = facts.Engages || quarter.Engages, facts.Unsaid || quarter.Unsaid
 		facts.Areas = append(facts.Areas, quarter.Areas...)
-		facts.AreaUnknown = facts.AreaUnknown || region.HasUnknownArea(quarter)
+		facts.AreaUnknown = facts.AreaUnknown || regioninbox.HasUnknownArea(quarter)
 	}
 	slices.Sort(facts.Areas)
 	facts.Areas = slices.Compact(facts.Areas)
@@ -64,7 +64,7 @@ func (d *signedDepartment) addSurveyFacts(facts *evidence.Department) {
 func (d *signedDepartment) result() departmentResult {
 	headline := proto.CloneOf(d.Year.Headline)
 	headline.Workspace, headline.Name = d.file.ID, d.file.Name
-	region.CompleteVisits(headline.FirstPage, d.file.Detail.Views[0].Quarters)
+	regioninbox.CompleteVisits(headline.FirstPage, d.file.Detail.Views[0].Quarters)
 	return departmentResult{apiResult: headline}
 }
 

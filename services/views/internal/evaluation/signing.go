@@ -9,13 +9,13 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/paths"
-	"tavolo/internal/figures/region"
-	"tavolo/internal/locale/italy"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/readmodel/itempaths"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"
@@ -123,7 +123,7 @@ func (g signer) addYear(
 	quartersBefore := len(view.Quarters)
 	for number := range uint32(4) {
 		quarter := &apiv1.SignedQuarter{Year: uint32(year), Quarter: number + 1}
-		start := region.QuarterStart(quarter)
+		start := regioninbox.QuarterStart(quarter)
 		if start.After(g.asOf) {
 			break
 		}
@@ -212,7 +212,7 @@ func (g signer) year(ctx context.Context, s *selection, year int) (*apiv1.Signed
 }
 
 func withholdSmall(figures *apiv1.SignedYear, threshold int) {
-	paths.WithholdSmall(figures.Headline.Path, threshold)
+	itempaths.WithholdSmall(figures.Headline.Path, threshold)
 	if basis := figures.Headline.Basis; int(basis.GetUsers()) < threshold {
 		basis.Users = nil
 	}

@@ -6,12 +6,12 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"
@@ -72,7 +72,7 @@ func (q *Queries) getTable3(
 	}
 	for _, row := range surveyTable.Rows {
 		row.Departments = slices.DeleteFunc(row.Departments, func(id string) bool {
-			return slices.ContainsFunc(s.summaries, func(d *region.Department) bool { return d.ID == id })
+			return slices.ContainsFunc(s.summaries, func(d *regioninbox.Department) bool { return d.ID == id })
 		})
 		resp.Rows = append(resp.Rows, surveyRowMessage(&row))
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/viewstest"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

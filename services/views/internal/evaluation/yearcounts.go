@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -99,7 +99,7 @@ func (s *selection) yearsOf(ctx context.Context, d department, matters []eventv1
 	return years, nil
 }
 
-func (s *selection) signedYears(file *region.Department, matters []eventv1.Matter) departmentYears {
+func (s *selection) signedYears(file *regioninbox.Department, matters []eventv1.Matter) departmentYears {
 	years := departmentYears{id: file.ID, parts: map[yearAndMatter][]*apiv1.RowPart{}}
 	if file.SummaryOnly() || !s.isAnsweredBy(file, needs{year: true, decisions: s.onlyPublic}) {
 		return years

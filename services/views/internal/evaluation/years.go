@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"

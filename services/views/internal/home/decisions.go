@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/outcomes/outcomesummary"
-	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/readmodel/outcomesummary"
+	"tavolo/pkg/readmodel/requeststage"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"

@@ -5,11 +5,11 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 )

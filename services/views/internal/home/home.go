@@ -9,13 +9,13 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/projection"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )

@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/outcomes/outcomesummary"
-	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/readmodel/outcomesummary"
+	"tavolo/pkg/readmodel/requeststage"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/present"

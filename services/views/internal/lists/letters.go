@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -116,7 +116,7 @@ func (r *letterReader) reason(request *aggregate.Aggregate, decrypt present.Decr
 }
 
 func unlessErased(text string) string {
-	if gaptext.IsErased(text) {
+	if placeholder.IsErased(text) {
 		return ""
 	}
 	return text

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/domain/decider/decidertest"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

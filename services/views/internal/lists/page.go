@@ -7,9 +7,9 @@ import (
 	"time"
 	_ "time/tzdata" // embeds the time zones for machines without them
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/italy"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )

@@ -3,11 +3,11 @@ package lists
 import (
 	"context"
 
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/text/markedtext"
+	"tavolo/pkg/text/placeholder"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -46,11 +46,11 @@ func loadAskedPassages(
 // addTo puts the passages below the wording.
 func (p askedPassages) addTo(summary *feedv1.Summary, request *decision.State, decrypt present.Decrypt) {
 	text := present.VotedPassages(request, p.documents, p.group, decrypt)
-	if text == "" || text == summary.Wording || gaptext.IsNote(summary.Wording) {
+	if text == "" || text == summary.Wording || placeholder.IsNote(summary.Wording) {
 		return
 	}
 
-	if text == gaptext.Erased { // the note is translated only where it stands alone
+	if text == placeholder.Erased { // the note is translated only where it stands alone
 		text = markedtext.Ellipsis
 	}
 	summary.Wording += "\n\n" + text

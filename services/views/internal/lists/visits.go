@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

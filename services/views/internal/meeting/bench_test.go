@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"testing"
 
-	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/projection"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/wording/edition"
-	"tavolo/internal/wording/gaptext"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
@@ -162,7 +162,7 @@ func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.Minut
 // letterheadView leaves out a text that was erased, because a note in its place would stand on all later minutes.
 func letterheadView(letterhead initiative.Letterhead, decrypt present.Decrypt) *apiv1.Letterhead {
 	show := func(words decider.Words) string {
-		if text := decrypt(words); !gaptext.IsErased(text) {
+		if text := decrypt(words); !placeholder.IsErased(text) {
 			return text
 		}
 		return ""

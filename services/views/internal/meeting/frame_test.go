@@ -3,9 +3,9 @@ package meeting
 import (
 	"testing"
 
-	"tavolo/internal/wording/edition"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/edition"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/item"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -56,7 +56,7 @@ func (r *sessionRecord) knownItemView(topic *aggregate.Aggregate, decrypt presen
 // knownTitle returns today's title in place of an earlier one that was erased.
 func knownTitle(known, topic *aggregate.Aggregate, decrypt present.Decrypt) string {
 	title, today := decrypt(known.Item.Title), decrypt(topic.Item.Title)
-	if title == "" || gaptext.IsErased(title) {
+	if title == "" || placeholder.IsErased(title) {
 		return today
 	}
 	return title

@@ -1,7 +1,7 @@
 package meeting
 
 import (
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/session"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/wording/edition"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/late"
+	"tavolo/pkg/domain/latechange"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -22,10 +22,10 @@ import (
 // This file collects what was changed in a notebook after its meeting had closed (docs/rules/notes.md).
 
 // afterReopening is no late change for the rules: such an outcome is recorded and corrected as in any running meeting.
-const afterReopening = late.Kind(apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING)
+const afterReopening = latechange.Kind(apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING)
 
 type lateChange struct {
-	late.Change
+	latechange.Change
 	item, outcome *aggregate.Aggregate
 	before        *decision.State
 	task          *initiative.Task
@@ -122,7 +122,7 @@ func changesOfItemOrOutcome(agg *aggregate.Aggregate, all []*aggregate.Aggregate
 
 	for _, change := range agg.Decision.LateChanges {
 		before := change.Was
-		if replaced := findByID(all, agg.Decision.InPlaceOf); replaced != nil && change.Kind == late.OutcomeReplaced {
+		if replaced := findByID(all, agg.Decision.InPlaceOf); replaced != nil && change.Kind == latechange.OutcomeReplaced {
 			before = replaced.Decision
 		}
 		changes = append(changes, lateChange{Change: change.Change, outcome: agg, before: before})
@@ -131,7 +131,7 @@ func changesOfItemOrOutcome(agg *aggregate.Aggregate, all []*aggregate.Aggregate
 
 	if at := agg.Decision.AfterReopeningAt; !at.IsZero() {
 		_, sessionID, _ := decision.Split(agg.ID)
-		change := late.Change{Kind: afterReopening, Session: sessionID, Item: agg.Decision.Item, At: at}
+		change := latechange.Change{Kind: afterReopening, Session: sessionID, Item: agg.Decision.Item, At: at}
 		changes = slices.Insert(changes, 0, lateChange{Change: change, outcome: agg})
 	}
 	return changes
@@ -150,15 +150,15 @@ func withComparisons(changes []lateChange, outcome *aggregate.Aggregate) []lateC
 		case i >= 0:
 			changes[i].shown = shown
 		case (shown != nil || isFileOnHeld) && comparison.Item != "": // without an item, it needs no mark in these minutes
-			change := late.Change{
-				Kind: late.OutcomeChanged, Session: sessionID, Item: comparison.Item, At: comparison.Fact.RecordedAt,
+			change := latechange.Change{
+				Kind: latechange.OutcomeChanged, Session: sessionID, Item: comparison.Item, At: comparison.Fact.RecordedAt,
 				By: comparison.Fact.Actor.GetParticipant(),
 			}
 			if shown != nil {
 				change.At = shown.At.AsTime()
 			}
 			if shown.GetTakenBack() {
-				change.Kind = late.OutcomeTakenBack
+				change.Kind = latechange.OutcomeTakenBack
 			}
 			changes = append(changes, lateChange{Change: change, outcome: outcome, shown: shown})
 		}

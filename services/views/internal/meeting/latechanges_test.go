@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/wording/edition"
+	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/domain/session"
 )
 

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

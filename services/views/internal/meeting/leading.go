@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/session"

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/session"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -61,7 +61,7 @@ func exportMinutes(
 		build = record.FileWithoutSides
 	}
 
-	var file *minutes.File
+	var file *minutesfile.File
 	err = ws.Decrypter().In(record.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		file = build(decrypt)
 	})
@@ -69,8 +69,8 @@ func exportMinutes(
 		return nil, err
 	}
 
-	encoded, err := minutes.JSON(file)
-	if problem, isExceeded := minutes.ExceededLimit(encoded); isExceeded { // every exported file can be imported
+	encoded, err := minutesfile.JSON(file)
+	if problem, isExceeded := minutesfile.ExceededLimit(encoded); isExceeded { // every exported file can be imported
 		return nil, decider.Refuse("session/too-large-for-file", "size", problem.Args["size"], "limit", problem.Args["limit"])
 	}
 	return &apiv1.ExportMinutesResponse{File: encoded, Sequence: ws.Sequence()}, err
@@ -81,7 +81,7 @@ func exportMinutes(
 func getRecorded(
 	ctx context.Context, reader *store.Reader, req *apiv1.RecordedRequest,
 ) (*apiv1.RecordedResponse, error) {
-	existing := &minutes.Recorded{}
+	existing := &minutesfile.Recorded{}
 	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{WaitForLogEnd: req.CaughtUp})
 	if decider.CodeOf(err) == "workspace/unknown" {
 		encoded, err := json.Marshal(existing)
@@ -125,7 +125,7 @@ func getRecorded(
 
 // affectedDecisions returns the ids for minutes.Recorded.Decided.
 func affectedDecisions(
-	ctx context.Context, ws *store.Workspace, record *minutes.Record, req *apiv1.RecordedRequest,
+	ctx context.Context, ws *store.Workspace, record *minutesfile.Record, req *apiv1.RecordedRequest,
 ) (ids []string, err error) {
 	if req.WithDecisions {
 		listings, err := ws.Listings(ctx, req.Initiative)
@@ -152,8 +152,8 @@ func affectedDecisions(
 
 // readApprovedMinutes returns nil unless the minutes in current are approved.
 func readApprovedMinutes(
-	ctx context.Context, ws *store.Workspace, current *minutes.Record, req *apiv1.RecordedRequest,
-) (*minutes.Record, error) {
+	ctx context.Context, ws *store.Workspace, current *minutesfile.Record, req *apiv1.RecordedRequest,
+) (*minutesfile.Record, error) {
 	if current.Session == nil || !current.Session.MinutesApproved() {
 		return nil, nil
 	}
@@ -174,8 +174,8 @@ func readApprovedMinutes(
 // readMinutes takes local ids, without the "<initiative>:" prefix. Aggregates that do not exist are nil in the result.
 func readMinutes(
 	ctx context.Context, ws *store.Workspace, initiativeID, localSessionID string, localItemIDs []string,
-) (*minutes.Record, error) {
-	record := &minutes.Record{WorkspaceID: ws.ID, InitiativeID: initiativeID, SessionID: localSessionID}
+) (*minutesfile.Record, error) {
+	record := &minutesfile.Record{WorkspaceID: ws.ID, InitiativeID: initiativeID, SessionID: localSessionID}
 	department, err := ws.Find(ctx, aggregate.Workspace, ws.ID)
 	if err != nil {
 		return nil, err
@@ -210,12 +210,12 @@ func readMinutes(
 		record.Session = meeting.Session
 	}
 	for _, vote := range decisions {
-		record.Decisions = append(record.Decisions, minutes.DecisionRecord{ID: vote.ID, State: vote.Decision})
+		record.Decisions = append(record.Decisions, minutesfile.DecisionRecord{ID: vote.ID, State: vote.Decision})
 	}
 
-	record.Sources = map[string][]minutes.SourceRecord{}
+	record.Sources = map[string][]minutesfile.SourceRecord{}
 	for _, topic := range items {
-		record.Items = append(record.Items, minutes.ItemRecord{ID: topic.ID, State: topic.Item})
+		record.Items = append(record.Items, minutesfile.ItemRecord{ID: topic.ID, State: topic.Item})
 		if meeting == nil || !slices.Contains(meeting.Session.Items, topic.ID) {
 			continue
 		}
@@ -226,7 +226,7 @@ func readMinutes(
 			return nil, err
 		}
 		for _, source := range sources {
-			record.Sources[topic.ID] = append(record.Sources[topic.ID], minutes.SourceRecord{
+			record.Sources[topic.ID] = append(record.Sources[topic.ID], minutesfile.SourceRecord{
 				People: source.People, Title: source.Title(), ClosedAt: source.ClosedAt, Result: source.Questionnaire,
 			})
 		}

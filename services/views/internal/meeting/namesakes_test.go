@@ -6,9 +6,9 @@ import (
 	"sync"
 	"testing"
 
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -6,11 +6,11 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/markedtext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

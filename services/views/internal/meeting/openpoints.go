@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"

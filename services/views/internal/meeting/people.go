@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"

@@ -9,13 +9,13 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/catalogue"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
@@ -76,9 +76,9 @@ func previewMinutes(
 }
 
 // parsePreviewedFile ties the file to the group that the gateway authorized, as a session that does not exist yet.
-func parsePreviewedFile(req *apiv1.PreviewMinutesRequest) (*minutes.File, error) {
-	file, err := minutes.Parse("minutes", req.File)
-	if problems, ok := errors.AsType[minutes.Problems](err); ok {
+func parsePreviewedFile(req *apiv1.PreviewMinutesRequest) (*minutesfile.File, error) {
+	file, err := minutesfile.Parse("minutes", req.File)
+	if problems, ok := errors.AsType[minutesfile.Problems](err); ok {
 		refusal := decider.Refuse("minutes/refused", "problems", problems.Text(catalogue.English))
 		return nil, refusal.WithPrivateArgs("problems@it", problems.Text(catalogue.Italian))
 	}
@@ -86,12 +86,12 @@ func parsePreviewedFile(req *apiv1.PreviewMinutesRequest) (*minutes.File, error)
 		return nil, err
 	}
 
-	file.Department = minutes.Department{ID: req.Workspace}
+	file.Department = minutesfile.Department{ID: req.Workspace}
 	file.Initiative.ID, file.Session.ID = req.Initiative, uuid.NewString()
 	return file, nil
 }
 
-func importSteps(ctx context.Context, ws *store.Workspace, file *minutes.File) ([]minutes.Step, error) {
+func importSteps(ctx context.Context, ws *store.Workspace, file *minutesfile.File) ([]minutesfile.Step, error) {
 	var itemIDs []string
 	for _, item := range slices.Concat(file.Items, file.Refused) {
 		itemIDs = append(itemIDs, item.ID)
@@ -104,7 +104,7 @@ func importSteps(ctx context.Context, ws *store.Workspace, file *minutes.File) (
 		return nil, decider.Refuse("initiative/unknown", "initiative", file.Initiative.ID)
 	}
 
-	var recorded *minutes.Recorded
+	var recorded *minutesfile.Recorded
 	err = ws.Decrypter().Build(audience.ForProgram(ctx), func(decrypt present.Decrypt) {
 		recorded = record.Recorded(decrypt)
 	})
@@ -120,7 +120,7 @@ func importSteps(ctx context.Context, ws *store.Workspace, file *minutes.File) (
 		}
 	}
 
-	return minutes.Steps(file, recorded, pseudonyms), nil
+	return minutesfile.Steps(file, recorded, pseudonyms), nil
 }
 
 func contraryOutcome(vote *decision.State) eventv1.Outcome {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

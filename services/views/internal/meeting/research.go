@@ -3,8 +3,8 @@ package meeting
 import (
 	"context"
 
-	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/wording/edition"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/domain/session"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"

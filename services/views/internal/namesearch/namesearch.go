@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/privacy"
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/privacy"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/markedtext"
+	"tavolo/pkg/text/usertext"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
@@ -142,7 +142,7 @@ func (s *Search) hasName(keyID []byte, names *markedtext.Names) bool {
 }
 
 func (s *Search) decrypt(text decider.Words) string {
-	return typed.Text(s.openedByKey[string(text.Sealed.GetKeyId())].GetText())
+	return usertext.Text(s.openedByKey[string(text.Sealed.GetKeyId())].GetText())
 }
 
 // searchWordings takes all names in a text that names the member. Names overlap, so once her "Anna" is gone, the rest of

@@ -11,12 +11,12 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/testkit/everycheck"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/testkit/longrun"
+	"tavolo/pkg/text/markedtext"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/namesearch"
@@ -142,7 +142,7 @@ var (
 )
 
 func TestNoChangeOfMembersShowsOutsidersMore(t *testing.T) {
-	for range everycheck.Choose(1, 20) { // each check draws a hundred groups
+	for range longrun.Choose(1, 20) { // each check draws a hundred groups
 		rapid.Check(t, changeMembers)
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/text/markedtext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/views/internal/present"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/wording/gaptext"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/jointdocument"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -61,7 +61,7 @@ func erasablePassages(
 		if len(revision.Words.Sealed.GetKeyId()) > 0 {
 			view.Ids = append(view.Ids, aggregate.Wording{Words: revision.Words}.ID())
 		}
-		if text := present.PassageWording(document, group, uint32(i+1), decrypt).Text; text != "" && text != gaptext.Erased {
+		if text := present.PassageWording(document, group, uint32(i+1), decrypt).Text; text != "" && text != placeholder.Erased {
 			view.Text = text
 		}
 	}
@@ -131,7 +131,7 @@ func joinCopies(wordings aggregate.Wordings, decrypt present.Decrypt) (views []*
 	byText := map[string]*apiv1.ErasableWording{}
 	for _, wording := range wordings {
 		text := decrypt(wording.Words)
-		if text == "" || gaptext.IsErased(text) || wording.Kind == aggregate.PassageKind {
+		if text == "" || placeholder.IsErased(text) || wording.Kind == aggregate.PassageKind {
 			continue
 		}
 

@@ -3,13 +3,13 @@ package present
 import (
 	"strings"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/jointdocument"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/markedtext"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -37,7 +37,7 @@ func VotedPassages(vote *decision.State, documents []*aggregate.Aggregate, group
 	var texts []string
 	passages := PassagesOf(vote, documents, group, decrypt)
 	for _, passage := range passages {
-		if passage.Text == gaptext.Erased && len(passages) > 1 { // the note is translated only where it stands alone
+		if passage.Text == placeholder.Erased && len(passages) > 1 { // the note is translated only where it stands alone
 			passage.Text = markedtext.Ellipsis
 		}
 		texts = append(texts, passage.Text)
@@ -58,14 +58,14 @@ func PassageWording(
 		}
 
 		words := decrypt(text.Words)
-		isErased = isErased || words == gaptext.Erased
-		if words == gaptext.Lost || words == gaptext.Erased { // later revisions would cut the note by their offsets
+		isErased = isErased || words == placeholder.Erased
+		if words == placeholder.Lost || words == placeholder.Erased { // later revisions would cut the note by their offsets
 			return ""
 		}
 		return words
 	})
 	if isErased && wording.Text == "" {
-		return jointdocument.Placeholder(gaptext.Erased)
+		return jointdocument.Placeholder(placeholder.Erased)
 	}
 
 	wording.Text = audience.FinishPassage(wording.Text)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -3,9 +3,9 @@ package present
 import (
 	"time"
 
-	"tavolo/internal/outcomes/outcomesummary"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/readmodel/outcomesummary"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

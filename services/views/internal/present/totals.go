@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
+	"tavolo/pkg/privacy/audience"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"

@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"slices"
 
-	"tavolo/internal/storage/erased"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/privacy/erasurelist"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
@@ -22,7 +22,7 @@ func (b *batch) writeDestroyed(ctx context.Context, agg *aggregate.Aggregate, re
 	for _, event := range recorded.Commit.Events {
 		toErase, destroyed := agg.KeysTakenBack(event), event.DestroyedKeys()
 		if len(destroyed) > 0 {
-			if successors := erased.Successors(recorded.Commit.Actor, event); len(successors) == 0 {
+			if successors := erasurelist.Successors(recorded.Commit.Actor, event); len(successors) == 0 {
 				toErase = slices.Concat(toErase, destroyed)
 			} else if err := b.writeCorrected(tx, destroyed, successors); err != nil {
 				return err
@@ -87,7 +87,7 @@ func (b *batch) writeWithdrawals(ctx context.Context, agg *aggregate.Aggregate, 
 		return ""
 	}
 
-	for _, entry := range erased.Stated(b.workspace, recorded.Seq, recorded.Commit, fileName) {
+	for _, entry := range erasurelist.Stated(b.workspace, recorded.Seq, recorded.Commit, fileName) {
 		ids, err := json.Marshal(entry.IDs)
 		if err != nil {
 			return err

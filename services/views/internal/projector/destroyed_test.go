@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/tables"
 )

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/views/internal/viewstest"
 )

@@ -7,8 +7,8 @@ import (
 	"math"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/tables"
 )

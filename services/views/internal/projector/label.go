@@ -4,8 +4,8 @@ import (
 	"context"
 	"math"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // writeClassification keeps the history of an initiative's classification (its purpose, topic and stage of work). Each

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/tables"
 )
 

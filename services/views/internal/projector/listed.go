@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/outcomes/outcomesummary"
-	"tavolo/internal/privacy/publiclist"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/formats/publiclist"
+	"tavolo/pkg/readmodel/outcomesummary"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/tables"
 )

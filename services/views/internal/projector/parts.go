@@ -7,9 +7,9 @@ import (
 	"math"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

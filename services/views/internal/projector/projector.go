@@ -12,12 +12,12 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/projection"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/tables"

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/transport/call/announce"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

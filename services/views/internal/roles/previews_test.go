@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/viewstest"

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/figures/peopletable"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/readmodel/peopletable"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

@@ -10,13 +10,13 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

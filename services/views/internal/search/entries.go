@@ -4,10 +4,10 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/jointdocument"
 	"tavolo/pkg/domain/session"

@@ -10,9 +10,9 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
 )

@@ -12,15 +12,15 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/wording/gaptext"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/jointdocument"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -168,7 +168,7 @@ type readableText struct {
 func (s *searcher) readEntry(e *entry, decrypt present.Decrypt) (texts []readableText) {
 	for _, t := range s.relevantTexts(e) {
 		plaintext := decrypt(t.encrypted)
-		if gaptext.IsNote(plaintext) { // the index still has the words that the note replaces
+		if placeholder.IsNote(plaintext) { // the index still has the words that the note replaces
 			continue
 		}
 		if audience.HasGap(plaintext) { // the index also has the names that are hidden now

@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/privacy/audience"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/tables"
 )

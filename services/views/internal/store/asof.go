@@ -7,13 +7,13 @@ import (
 	"encoding/json"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/projector"
 	"tavolo/services/views/internal/tables"
 )

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/markedtext"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/tables"
 )

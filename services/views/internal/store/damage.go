@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/projection"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/storage/sqlite"
 	"tavolo/services/views/internal/tables"
 )
 

@@ -6,14 +6,14 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/transport/call/peoplecall"
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/typed"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/markedtext"
+	"tavolo/pkg/text/placeholder"
+	"tavolo/pkg/text/usertext"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/present"
 )
@@ -216,11 +216,11 @@ func (d *Decrypter) fetchAdmitted(ctx context.Context) error {
 				return err
 			}
 			if isErased {
-				d.decrypted = append(d.decrypted, gaptext.Erased)
+				d.decrypted = append(d.decrypted, placeholder.Erased)
 				continue
 			}
 			if words.Text == "" && !words.Gone && isProse(standing[i].Field) {
-				words.Text = gaptext.Lost
+				words.Text = placeholder.Lost
 			}
 
 			inNotes, err := d.markFoundNames(ctx, standing[i], words, origins)
@@ -235,7 +235,7 @@ func (d *Decrypter) fetchAdmitted(ctx context.Context) error {
 			if d.reader.IsOwnData() || d.keepsMarks && d.reader.IsInside(audience.Group{Workspace: d.ws.ID}) {
 				d.marked[len(d.decrypted)] = markedtext.FromOffsets(words)
 			}
-			d.decrypted = append(d.decrypted, markedtext.ParagraphWithPositions(d.truncate(typed.Text(text)), inNotes))
+			d.decrypted = append(d.decrypted, markedtext.ParagraphWithPositions(d.truncate(usertext.Text(text)), inNotes))
 		}
 	}
 

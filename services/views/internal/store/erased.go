@@ -5,8 +5,8 @@ import (
 	"database/sql"
 	"sync"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )

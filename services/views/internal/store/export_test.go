@@ -3,7 +3,7 @@ package store
 import (
 	"testing"
 
-	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // ForgetAggregates does what a query about many other decisions would do to the cache.

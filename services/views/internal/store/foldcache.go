@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/storage/sqlite"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/storage/sqlite"
 )
 
 func foldOf(bytes int) sizedAggregate {

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/tables"
 )
 

@@ -7,11 +7,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/projector"
 )

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

@@ -17,9 +17,9 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/projection"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/storage/sqlite"
 	"tavolo/services/views/internal/projector"
 	"tavolo/services/views/internal/tables"
 )

@@ -3,8 +3,8 @@ package store_test
 import (
 	"testing"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/storage/sqlq"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/viewstest"

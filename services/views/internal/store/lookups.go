@@ -3,12 +3,12 @@ package store
 import (
 	"context"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call/ballotcall"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
+	"tavolo/pkg/storage/sqlq"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	"tavolo/services/views/internal/present"
 )

@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/markedtext"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

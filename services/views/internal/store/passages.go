@@ -3,8 +3,8 @@ package store
 import (
 	"context"
 
-	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/privacy/audience"
 	"tavolo/services/views/internal/tables"
 )
 

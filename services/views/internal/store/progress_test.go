@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/projection"
+	"tavolo/pkg/eventlog/projection"
 )
 
 func TestLag_OutdatesStoppedViewAtOnce(t *testing.T) {

@@ -3,9 +3,9 @@ package store
 import (
 	"context"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // This file says which decisions of a public group the public does not get (docs/rules/names.md). The projector decides

@@ -12,11 +12,11 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/session"
-	"tavolo/pkg/projection"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/tables"
 )
 

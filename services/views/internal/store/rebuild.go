@@ -6,9 +6,9 @@ import (
 	"errors"
 	"time"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/tables"
 )
 

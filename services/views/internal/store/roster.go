@@ -5,11 +5,11 @@ import (
 	"context"
 	"sync"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/text/markedtext"
 )
 
 // maxRosters is the number of groups of a workspace whose members' names stay in memory. Without them, each public list

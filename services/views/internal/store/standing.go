@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/privacy/audience"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/tables"
 )

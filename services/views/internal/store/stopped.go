@@ -4,8 +4,8 @@ import (
 	"context"
 	"strconv"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/projection"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/eventlog/projection"
 )
 
 // The tables of a stopped view still answer for single groups and meetings, whose pages say how old they are. A list, a

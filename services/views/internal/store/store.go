@@ -25,15 +25,15 @@ import (
 	"github.com/nats-io/nats.go"
 	"golang.org/x/sync/semaphore"
 
-	"tavolo/internal/figures/region"
-	"tavolo/internal/transport/call/announce"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/clock"
+	"tavolo/pkg/bus/call/announce"
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/projection"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/eventlog/clock"
+	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/storage/sqlite"
 	"tavolo/services/views/internal/projector"
 	"tavolo/services/views/internal/tables"
 )
@@ -64,7 +64,7 @@ type Options struct {
 	// It is empty if there is no such folder.
 	StatisticsDir string
 	// Fetcher keeps the files in StatisticsDir current. If it is nil, none is fetched.
-	Fetcher *region.Fetcher
+	Fetcher *regioninbox.Fetcher
 	// Clock returns the current time. If it is nil, the system clock is used.
 	Clock   func() time.Time
 	Version string
@@ -85,7 +85,7 @@ type Store struct {
 	// clock was set back.
 	Now func() time.Time
 	// Inbox has the departments on other servers.
-	Inbox *region.Inbox
+	Inbox *regioninbox.Inbox
 	// Games caches voting power for all queries.
 	Games power.Memo
 
@@ -158,7 +158,7 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 		folds: newFoldCache(maxFoldBytes), pastDatabases: newPastDatabasePool(pastDir),
 		largeTexts: semaphore.NewWeighted(maxBytesInProgress),
 	}
-	s.Inbox = &region.Inbox{
+	s.Inbox = &regioninbox.Inbox{
 		Dir: options.StatisticsDir, Logger: options.Logger, Now: s.Now, IsLocal: s.Has, Fetcher: options.Fetcher,
 	}
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))

@@ -4,10 +4,10 @@ import (
 	"context"
 	"sync"
 
-	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/privacy/audience"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

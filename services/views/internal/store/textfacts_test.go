@@ -3,10 +3,10 @@ package store_test
 import (
 	"testing"
 
-	"tavolo/internal/privacy/audience"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/placeholder"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/views/internal/viewstest"
 )
@@ -40,7 +40,7 @@ func TestTextFacts_LastUntilTheNextCommit(t *testing.T) {
 
 	readOutside()
 	text, rowsRead := readOutside()
-	viewstest.Equal(t, "the wording during the meeting", text, gaptext.Waiting)
+	viewstest.Equal(t, "the wording during the meeting", text, placeholder.Waiting)
 	viewstest.Equal(t, "rows read again, which is the text's origin", rowsRead, 1)
 
 	server.Do(&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"})

@@ -1,6 +1,6 @@
 package tables
 
-import "tavolo/internal/storage/sqlq"
+import "tavolo/pkg/storage/sqlq"
 
 // The mark of tables that have once caught up with their log is SQLite's application_id. It is stored in the same
 // transaction as the rows, so no crash leaves it on half-built tables.

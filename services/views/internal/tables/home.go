@@ -3,9 +3,9 @@ package tables
 import (
 	"time"
 
-	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/session"

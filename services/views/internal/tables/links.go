@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/session"

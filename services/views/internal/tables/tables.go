@@ -15,11 +15,11 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"tavolo/internal/locale/italy"
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/sqlite"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlite"
+	"tavolo/pkg/storage/sqlq"
 )
 
 // Schema creates the tables of one workspace.

@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

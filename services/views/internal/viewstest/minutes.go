@@ -5,25 +5,25 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 )
 
 // importTime is the fixed time at which tests record imported minutes.
 var importTime = time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC)
 
-func importSteps(file *minutes.File) []minutes.Step {
+func importSteps(file *minutesfile.File) []minutesfile.Step {
 	pseudonyms := map[string]string{"": ""}
 	for _, participant := range file.Participants {
 		pseudonyms[participant.ID] = participant.ID
 	}
 
-	return minutes.Steps(file, &minutes.Recorded{}, pseudonyms)
+	return minutesfile.Steps(file, &minutesfile.Recorded{}, pseudonyms)
 }
 
 // Import records the first session of a new workspace from a minutes file.
 func (s *Server) Import(text string) {
 	s.t.Helper()
-	file, err := minutes.Parse("test.yaml", []byte(text))
+	file, err := minutesfile.Parse("test.yaml", []byte(text))
 	must(s.t, err)
 
 	commandRecorder := s.recorder

@@ -6,16 +6,16 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/minutes"
+	"tavolo/pkg/formats/minutesfile"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 )
 
-var randomPeople = []minutes.Participant{
+var randomPeople = []minutesfile.Participant{
 	{ID: "u1", Constituency: "user"}, {ID: "u2", Constituency: "user"}, {ID: "p1", Constituency: "professional"},
 	{ID: "p2", Constituency: "professional"}, {ID: "p3", Constituency: "professional"},
 }
@@ -44,33 +44,33 @@ func RecordRandom(t *rapid.T, log *eventlog.Log, workspace string) {
 	}
 }
 
-func randomMinutes(t *rapid.T, workspace string) *minutes.File {
+func randomMinutes(t *rapid.T, workspace string) *minutesfile.File {
 	openedAt := time.Date(2026, 1, 1+rapid.IntRange(0, 300).Draw(t, "day"), 16, 0, 0, 0, time.UTC)
-	rule := &minutes.Rule{Method: "majority", Threshold: minutes.Majority, Base: "cast", Tie: "defer"}
-	vote := minutes.Decision{ID: "d", Charter: &minutes.Charter{Rule: rule}}
+	rule := &minutesfile.Rule{Method: "majority", Threshold: minutesfile.Majority, Base: "cast", Tie: "defer"}
+	vote := minutesfile.Decision{ID: "d", Charter: &minutesfile.Charter{Rule: rule}}
 	for _, person := range randomPeople {
-		vote.Electorate = append(vote.Electorate, minutes.Elector{
+		vote.Electorate = append(vote.Electorate, minutesfile.Elector{
 			Participant: person.ID, Standing: "binding_vote", Weight: 1, Present: true,
-			Ballot: pickOne[minutes.Choice](t, "ballot", "for", "against", "abstain", ""),
+			Ballot: pickOne[minutesfile.Choice](t, "ballot", "for", "against", "abstain", ""),
 		})
 	}
 	if rapid.Bool().Draw(t, "reversed") {
-		vote.Acts = []minutes.Act{{Kind: "reversed", By: "p1", At: openedAt.AddDate(0, 1, 0)}}
+		vote.Acts = []minutesfile.Act{{Kind: "reversed", By: "p1", At: openedAt.AddDate(0, 1, 0)}}
 	}
 
-	agendaItem := minutes.Item{
+	agendaItem := minutesfile.Item{
 		ID: pickOne(t, "item", "a", "b"), ProposedBy: pickOne(t, "proposer", "", "u1", "p1"),
-		Decisions: []minutes.Decision{vote},
+		Decisions: []minutesfile.Decision{vote},
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "contributions") {
-		advice := minutes.Contribution{By: pickOne(t, "by", randomPeople...).ID, Kind: "advice", Seconds: 10}
+		advice := minutesfile.Contribution{By: pickOne(t, "by", randomPeople...).ID, Kind: "advice", Seconds: 10}
 		agendaItem.Contributions = append(agendaItem.Contributions, advice)
 	}
 
-	return &minutes.File{
-		Format: minutes.Format, Department: minutes.Department{ID: workspace}, Initiative: minutes.Initiative{ID: "i"},
-		Participants: randomPeople, Items: []minutes.Item{agendaItem},
-		Session: minutes.Session{
+	return &minutesfile.File{
+		Format: minutesfile.Format, Department: minutesfile.Department{ID: workspace}, Initiative: minutesfile.Initiative{ID: "i"},
+		Participants: randomPeople, Items: []minutesfile.Item{agendaItem},
+		Session: minutesfile.Session{
 			ID: pickOne(t, "session", "s0", "s1", "s2", "s3"), OpenedAt: openedAt, ClosedAt: openedAt.Add(time.Hour),
 		},
 	}
@@ -91,7 +91,7 @@ func (s randomSession) tryCommands(occurredAt time.Time, bodies ...proto.Message
 
 // importMinutes also sends the decision as a correction if sendCorrection is set, because an import cannot overwrite an
 // existing decision.
-func (s randomSession) importMinutes(file *minutes.File, sendCorrection bool) {
+func (s randomSession) importMinutes(file *minutesfile.File, sendCorrection bool) {
 	ws, speaker := s.workspace, pickOne(s.t, "speaker", randomPeople...).ID
 	turnCommands := []proto.Message{
 		&commandv1.SetCurrentItem{Workspace: ws, Session: s.sessionID, Item: s.itemID},

@@ -9,13 +9,13 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/wording/rulenotes"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/followup"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/wording/rulenotes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"

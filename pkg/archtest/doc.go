@@ -1,2 +1,0 @@
-// Package archtest tests the architecture: which packages may import which, and why. It contains only tests.
-package archtest

@@ -1,0 +1,60 @@
+package minutesdraft_test
+
+import (
+	"strings"
+	"testing"
+
+	"tavolo/pkg/formats/minutesdraft"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// offer is a suggested decision with all its pieces.
+type offer struct {
+	item     string
+	pieces   []string
+	isLikely bool
+}
+
+func offersIn(parsed *apiv1.ReadDocumentResponse) (offers []offer) {
+	for _, unused := range parsed.Unused {
+		switch {
+		case unused.Suggestion != apiv1.Suggestion_SUGGESTION_DECISION:
+		case unused.Continues:
+			last := &offers[len(offers)-1]
+			last.pieces = append(last.pieces, unused.Words)
+		default:
+			offers = append(offers, offer{unused.Item.GetValue(), []string{unused.Words}, unused.Likely})
+		}
+	}
+	return offers
+}
+
+// take reads an offer as the client does once a person has said that it is a decision.
+func take(chosen offer, from *apiv1.ReadDocumentResponse) *apiv1.GuessedDecision {
+	request := &apiv1.ReadDocumentRequest{
+		Text: strings.Join(chosen.pieces, "\n"), ReadAs: apiv1.Suggestion_SUGGESTION_DECISION,
+	}
+	for _, person := range from.People {
+		request.Voters = append(request.Voters, person.Name)
+	}
+
+	parsed, err := minutesdraft.Answer(request)
+	if err != nil {
+		panic(err)
+	}
+	return parsed.Items[0].Decisions[0]
+}
+
+func chosenDecision(text string) *apiv1.GuessedDecision {
+	return take(offer{pieces: []string{text}}, &apiv1.ReadDocumentResponse{})
+}
+
+func chosenPeople(t *testing.T, text string) *apiv1.ReadDocumentResponse {
+	t.Helper()
+
+	parsed, err := minutesdraft.Answer(&apiv1.ReadDocumentRequest{Text: text, ReadAs: apiv1.Suggestion_SUGGESTION_PEOPLE})
+	if err != nil {
+		t.Fatalf("read %q as people: %v", text, err)
+	}
+	return parsed
+}

@@ -1,0 +1,10 @@
+package minutesdraft
+
+import "testing"
+
+func TestEveryPatternCompiles(t *testing.T) {
+	t.Parallel()
+	for _, p := range allPatterns {
+		p()
+	}
+}

@@ -1,0 +1,107 @@
+package minutesfile
+
+import (
+	"reflect"
+	"strconv"
+	"strings"
+
+	"tavolo/pkg/text/placeholder"
+)
+
+// This file keeps an import from bringing back an erased text or name. Tavolo cannot tell the old wording from a new
+// one, so a file never replaces an erased text.
+
+// erasureKeeper counts the texts of a file that it discards, and lists those that it lets change a recorded one.
+type erasureKeeper struct {
+	record  *Recorded
+	ignored int
+	changes []textChange
+}
+
+type textChange struct{ from, to string }
+
+// keepErasedTexts puts the record's note in place of each erased text of f, and the recorded wording in place of
+// one that differs only by hidden names. f must be a copy from normalize.
+func keepErasedTexts(f *File, recorded *Recorded) *erasureKeeper {
+	keeper := &erasureKeeper{record: recorded}
+	keep := func(inFile, inRecord any) { keeper.keep(reflect.ValueOf(inFile).Elem(), reflect.ValueOf(inRecord)) }
+
+	if recorded.Session != nil {
+		keep(f, *recorded.Session)
+	}
+	if recorded.Initiative != nil {
+		keep(&f.Initiative, *recorded.Initiative)
+	}
+	for i := range f.Items { // they may come from another meeting
+		keep(&f.Items[i], recorded.Items[f.Items[i].ID])
+	}
+
+	return keeper
+}
+
+// keep walks the whole file, so that a new key needs no code here. It copies what inFile shares with the caller's file.
+func (k *erasureKeeper) keep(inFile, recorded reflect.Value) {
+	switch inFile.Kind() {
+	case reflect.String:
+		if placeholder.IsErased(recorded.String()) {
+			if text := inFile.String(); text != "" && !placeholder.IsErased(text) {
+				k.ignored++
+			}
+			inFile.Set(recorded)
+		} else if k.record.isSameText(inFile.String(), recorded.String()) {
+			inFile.Set(recorded)
+		} else {
+			k.changes = append(k.changes, textChange{from: recorded.String(), to: inFile.String()})
+		}
+	case reflect.Struct:
+		for i := range inFile.NumField() {
+			isNotes := strings.HasSuffix(inFile.Type().Field(i).Name, "Notes") // editNotes compares their paragraphs
+			if inFile.Field(i).CanSet() && !isNotes {
+				k.keep(inFile.Field(i), recorded.Field(i))
+			}
+		}
+	case reflect.Pointer:
+		if !inFile.IsNil() && !recorded.IsNil() {
+			copied := reflect.New(inFile.Type().Elem())
+			copied.Elem().Set(inFile.Elem())
+			inFile.Set(copied)
+			k.keep(copied.Elem(), recorded.Elem())
+		}
+	case reflect.Slice:
+		if inFile.Len() > 0 && recorded.Len() > 0 {
+			k.keepInList(inFile, recorded)
+		}
+	}
+}
+
+func (k *erasureKeeper) keepInList(inFile, recorded reflect.Value) {
+	recordedByID := map[string]reflect.Value{}
+	for i := range recorded.Len() {
+		recordedByID[elementID(recorded, i)] = recorded.Index(i)
+	}
+
+	inFile.Set(reflect.AppendSlice(reflect.Zero(inFile.Type()), inFile))
+	for i := range inFile.Len() {
+		if counterpart, exists := recordedByID[elementID(inFile, i)]; exists {
+			k.keep(inFile.Index(i), counterpart)
+		}
+	}
+}
+
+func elementID(list reflect.Value, i int) string {
+	switch element := list.Index(i).Interface().(type) {
+	case Item:
+		return element.ID
+	case Decision:
+		return element.ID
+	case Option:
+		return element.ID
+	case Source:
+		return element.ID
+	case Document:
+		return element.URL
+	case Act:
+		return element.key()
+	}
+	return strconv.Itoa(i)
+}

@@ -1,0 +1,68 @@
+package minutesfile
+
+import (
+	"slices"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// The ledger gives people the sides that they have today. A correction of a recorded meeting must not, so its commands
+// state the sides of that day.
+
+func (m Member) hasSideOf(participant Participant) bool {
+	participant.Body = m.Body
+	return m.matches(participant)
+}
+
+// changesSideToday reports whether a file's side also holds from now on. A correction leaves a side that the member has
+// taken since the meeting. recorded is zero for a person whom the recorded meeting lacks.
+func (p *importPlan) changesSideToday(member Member, inFile, recorded Participant) bool {
+	isFirstStatement := p.baseline.Session == nil || member.Body != inFile.Body
+	return !member.matches(inFile) && (isFirstStatement || member.hasSideOf(recorded))
+}
+
+// stateSides completes the steps that seat people or record a decision.
+func (p *importPlan) stateSides() {
+	for _, step := range p.steps {
+		switch cmd := step.Command; {
+		case cmd.GetCorrectDecision() != nil:
+			cmd.SidesThen = p.sidesIn(localIDOf(cmd.GetCorrectDecision().Decision))
+		case cmd.GetCorrectSession() != nil, cmd.GetWriteCharter() != nil, cmd.GetOpenVoting() != nil, cmd.GetNotePresence() != nil:
+			cmd.SidesThen = p.sidesIn("")
+		}
+	}
+}
+
+// sidesIn returns the sides that people have in a decision or, without an id, in the attendance.
+func (p *importPlan) sidesIn(decisionID string) []*eventv1.AddedSide {
+	return mapSlice(p.peopleIn(decisionID), func(person Participant) *eventv1.AddedSide {
+		return &eventv1.AddedSide{
+			Participant: p.pseudonyms[person.ID], Constituency: string(person.Constituency),
+			EmployedByDepartment: person.EmployedByDepartment, SpeaksFor: slices.Sorted(slices.Values(toStrings(person.SpeaksFor))),
+		}
+	})
+}
+
+// peopleIn returns the file's participants. In a meeting that was held in Tavolo, a person's side can differ between
+// decisions, which a file cannot say. She keeps it unless the file gives her a new one.
+func (p *importPlan) peopleIn(decisionID string) []Participant {
+	if !slices.Contains(p.baseline.HeldHere, decisionID) {
+		return p.file.Participants
+	}
+
+	recorded := p.baseline.Session.participantsByID()
+	return mapSlice(p.file.Participants, func(person Participant) Participant {
+		if voter, isVoter := p.baseline.Frozen[decisionID][person.ID]; isVoter && person.sameAffiliation(recorded[person.ID]) {
+			person.Constituency, person.EmployedByDepartment = voter.Constituency, voter.EmployedByDepartment
+			person.SpeaksFor = voter.SpeaksFor
+		}
+		return person
+	})
+}
+
+func (p *importPlan) changesVotersSide(decisionID string) bool {
+	return slices.ContainsFunc(p.peopleIn(decisionID), func(person Participant) bool {
+		voter, isVoter := p.baseline.Frozen[decisionID][person.ID]
+		return isVoter && !voter.hasSideOf(person)
+	})
+}

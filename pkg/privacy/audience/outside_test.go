@@ -1,0 +1,128 @@
+package audience
+
+import (
+	"strings"
+	"testing"
+
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/text/markedtext"
+	"tavolo/pkg/text/placeholder"
+)
+
+func TestOutsidersGetNoPlaceWithWebAddress(t *testing.T) {
+	t.Parallel()
+
+	source := Source{Kind: aggregate.Session, Field: "place"}
+	for place, isShown := range map[string]bool{
+		"Sala blu": true, "V.le Roma 3/b, Osp.Civile/pad. 2": true,
+		"https://meet.example/a?pwd=1": false, "Codice 4711 (Http://meet.example)": false,
+		"meet.example.org/abc, codice 4711": false, "www.example.org 4711": false,
+		"meet.example.cloud/abc": false, "EXAMPLE.ORG/J/1": false,
+	} {
+		want := ""
+		if isShown {
+			want = place
+		}
+		if got := (Audience{}).ShowOutside(markedtext.Plain(place), source, markedtext.NewNames(nil)); got != want {
+			t.Errorf("ShowOutside(%q) = %q, want %q", place, got, want)
+		}
+	}
+}
+
+func TestPassagesAndOptionsLoseTitles(t *testing.T) {
+	t.Parallel()
+
+	members := markedtext.NewNames([]markedtext.Person{{ID: "luca", Name: "Luca Di Maio"}})
+	for source, want := range map[Source]string{
+		{Kind: aggregate.JointDocument, Field: "text"}:        "Le chiavi a […]",
+		{Kind: aggregate.Decision, Field: "title", Option: 2}: "Le chiavi a candidate 2",
+	} {
+		shown := Audience{}.ShowOutside(markedtext.Plain("Le chiavi al dott. Di Maio"), source, members)
+		if got := FinishPassage(shown); got != want {
+			t.Errorf("%s: got %q, want %q", source.Kind, got, want)
+		}
+	}
+}
+
+func TestOutsidersReadNoMembersName(t *testing.T) {
+	t.Parallel()
+
+	members := markedtext.NewNames([]markedtext.Person{{ID: "ada", Name: "Ada"}, {ID: "verdi", Name: "Giuseppe Verdi"}})
+	outsider, addressee := From(ForOutsiders(t.Context())), From(ForAddressee(t.Context()))
+	wording, waiting := Source{Kind: aggregate.Decision, Field: "question"}, Source{Kind: aggregate.Decision, Field: "question", Waits: true}
+	firstOption := Source{Kind: aggregate.Decision, Field: "title", Option: 1}
+	plain := markedtext.Plain
+	dismissed := func(typed string) markedtext.Text {
+		return markedtext.Text{{Typed: "Coro "}, {Typed: typed, NotAName: true}}
+	}
+
+	for name, test := range map[string]struct {
+		reader Audience
+		source Source
+		text   markedtext.Text
+		want   string
+	}{
+		"a name without a mark":             {outsider, wording, plain("Ada apre la sala"), "[…] apre la sala"},
+		"a marked name that no member has":  {outsider, wording, markedtext.Text{{Typed: "Con "}, {Typed: "Gigi", IsName: true}}, "Con […]"},
+		"a word declared to be no name":     {outsider, wording, dismissed("Verdi"), "Coro Verdi"},
+		"a full name declared to be none":   {outsider, wording, dismissed("Giuseppe Verdi"), "Coro […]"},
+		"the field of a person's name":      {outsider, Source{Kind: aggregate.Initiative, Field: "name"}, plain("Olga"), ""},
+		"an organisation's name":            {outsider, Source{Kind: aggregate.Questionnaire, Field: "name"}, plain("Il Faro"), "Il Faro"},
+		"a web address outside a place":     {outsider, wording, plain("Vedi www.example.org"), "Vedi www.example.org"},
+		"a wording before the close":        {outsider, waiting, plain("Ada apre la sala"), "[after the meeting]"},
+		"the same, through a letter's link": {addressee, waiting, plain("Ada apre la sala"), "[…] apre la sala"},
+		"an empty text waits for nothing":   {outsider, waiting, nil, ""},
+		"an option that is a name":          {outsider, firstOption, plain("Ada"), "candidate 1"},
+		"an option with two names":          {outsider, firstOption, plain("Ada e Verdi"), "candidate 1 e […]"},
+		"an option without a name":          {outsider, firstOption, plain("Il lago"), "Il lago"},
+	} {
+		if got := test.reader.ShowOutside(test.text, test.source, members); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestAMaskedPassageKeepsItsOffsets(t *testing.T) {
+	t.Parallel()
+
+	members := markedtext.NewNames([]markedtext.Person{{ID: "n", Name: "Nicolò"}})
+	got := Audience{}.ShowOutside(markedtext.Plain("Oggi Nicolò parla"), Source{Kind: aggregate.JointDocument, Field: "text"}, members)
+	if want := "Oggi " + strings.Repeat(mask, len("Nicolò")) + " parla"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnlyAnswersToCautionsConcernAllGroups(t *testing.T) {
+	t.Parallel()
+
+	for source, want := range map[Source]bool{
+		{Kind: aggregate.Workspace, Field: "text"}:  true,
+		{Kind: aggregate.Workspace, Field: "name"}:  false,
+		{Kind: aggregate.Initiative, Field: "text"}: false,
+	} {
+		if got := ConcernsAllGroups(source.Kind, source.Field); got != want {
+			t.Errorf("%s of a %s is searched for all members = %v, want %v", source.Field, source.Kind, got, want)
+		}
+	}
+}
+
+func TestAWithdrawnTextLeavesNoReason(t *testing.T) {
+	t.Parallel()
+
+	const note = "[withdrawn]"
+	for field, want := range map[string]string{"question": note, "text": note, "title": note, "reason": "", "ratifier": "", "place": ""} {
+		if got := InPlaceOfWithdrawn(field); got != want {
+			t.Errorf("InPlaceOfWithdrawn(%s) = %q, want %q", field, got, want)
+		}
+	}
+}
+
+func TestHasGap_SeesBothTracesOfAName(t *testing.T) {
+	t.Parallel()
+
+	for shown, want := range map[string]bool{"Con […]": true, placeholder.Candidate(2): true, "Le candidate sono due…": false} {
+		if got := HasGap(shown); got != want {
+			t.Errorf("HasGap(%q) = %v, want %v", shown, got, want)
+		}
+	}
+}

@@ -1,6 +1,0 @@
-//go:build !linux
-
-package docreader
-
-// limitMemory does nothing on systems other than Linux. Only the parent's timeout bounds the process there.
-func limitMemory(uint64) {}

@@ -1,0 +1,115 @@
+package architecture
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var numberedSection = regexp.MustCompile(`(?m)^## (\d+) `)
+
+// ownershipTests lists the tests for each section of ownership.md, by the number under which the code cites it.
+var ownershipTests = map[string]string{
+	"1": `TestParticipantsVoteForThemselvesAndByProxy TestEnteredBallotNeverReplacesAnOwnOne
+		TestAnOwnBallotReplacesAnEnteredOneOrConfirmsIt TestVotingInPersonEndsAProxy
+		TestACorrectionKeepsWhatPeopleVotedThemselves TestMinutesSayHowEachBallotCameIn
+		TestEnteredAdviceNeverReplacesOwnAdvice TestWhoWroteTheBallotsDownAndWhoCameAreCircled
+		TestMinutesAreContestedByAMemberOnceVotingIsClosed TestEachParticipantHasTheirOwnDispute TestGiveProxy
+		TestGiveProxy_LeadersDoNotChangeIt TestProxy_NamesItsRecorder TestProxy_NeverGoesToItsRecorder
+		TestProxies_AreToldToTheMember TestTakeBackProxy`,
+
+	"2": `TestTheRuleSaysWhoIsInWhenTheVoteOpens TestCharterSetsTheStandingOfArrivals
+		TestTheElectorateCannotChangeOnceVotingIsOpen TestArrivalBeforeTheCloseHasAVote
+		TestWhoComesWhileAVoteIsOpenIsShownAsAVoterAtOnce TestDepartureKeepsTheBallotButNotThePresence
+		TestPeopleWhoLeaveDoNotCountForTheQuorum TestTheQuorumIsReadAtTheOpeningAndAtTheClose
+		TestOnlyPresentVotersCastBallots TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly
+		TestEventsShowTheElectorateAfterAnyMovements TestWhoWroteTheBallotsDownAndWhoCameAreCircled`,
+
+	"3": `TestNothingIsPosedOpenedOrVotedOnceTheMeetingIsOver TestAVoteWithAClosingTimeOfItsOwnGoesOnAfterTheMeeting
+		TestTheEndOfAMeetingStopsItsVotesInTheSameBatch TestAVoteOpenedByMistakeIsCancelledWhileItsResultIsUnknown
+		TestAQuestionIsPutAgainOnceItsVoteWasCancelled TestACancelledVoteIsAFindingAndInNoFigure
+		TestAVoteThatIsStruckIsAFinding TestAQuestionThatWasOnlyBegunIsThrownAway
+		TestAQuestionThatWasOnlyBegunIsReworded TestAMeetingThatWasAnnouncedCanBeCalledOff
+		TestTheOldDayOfAMovedMeetingStaysReadable TestAMeetingClosedByMistakeGoesOnWithinADay
+		TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote
+		TestAMeetingThatWasCalledOffStaysInCalendarsAsCancelled TestIdleMeetingEndsAtItsLastEntry
+		TestMeetingStaysOpenUnlessIdle`,
+
+	"4": `TestFacilitatorCannotEndADispute TestContesterAgreesOrWithdraws
+		TestWithoutAnAnswerForThirtyDaysADisputeLapses TestACorrectionDoesNotEndADispute
+		TestADisputeWithoutAnAnswerLapses TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly
+		TestAWrongBallotIsCorrectedWithOneWitnessWhileTheOutcomeStays
+		TestOnlyPeopleWhoWereThereAnswerForThemselves TestAnotherOutcomeNeedsMoreThanHalfOfTheOtherVoters
+		TestAHolderOfTheProxyIsAmongThoseWhoAgree TestAFacilitatorAloneChangesNoBallot
+		TestACorrectionIsDatedAtTheClose TestADisputeSettledInWordsChangesNoBallot
+		TestACorrectedBallotOutlastsALaterCorrectionOfTheDecision TestAnOutcomeThatPeopleActedOnStays`,
+
+	"5": `TestSpeakerCorrectsTextAndDestroysTheEarlierOne TestOnlyTheTypistCorrectsATypedText
+		TestWithdrawnTextKeepsSpeakerAndDuration TestApprovedMinutes_OnlyTheSpeakerCorrectsAText
+		TestWordsTakenBackStayAwayWhateverAFileSays TestCorrectedWordsOutliveAnOlderFile
+		TestUnaskedConsentCountsAsRefusedUntilAnswered TestDeclareCapacity_AppliesAtOnceUntilThePersonVotes
+		TestPlaceDecidesNamesAndQuotations TestTextIsHiddenWithAReasonAndShownAgain
+		TestMembersWriteBeforehandUntilTheMeetingReachesTheItem TestMemberWritesOnAnItemBeforehand
+		TestSessionShowsWordsWrittenBeforehand`,
+
+	"6": `TestASideOfOneOrTwoPeopleStandsWithAnother TestConsentsAreShownToWhoFacilitatesAndToOneself
+		TestPrivateRound_LeavesOwnAnswersAlone TestReminderSparesImportedPeople TestOwnSideOverrulesAnEnteredOne
+		TestEvaluatorsAndMembersReadWhatWasEntered TestOwnConsentOverrulesAnEnteredOne
+		TestPeopleAddedByNameAreNotAskedYet TestSideChangesNeedAnEarlierSide`,
+
+	"7": `TestLeadIsHandedToAParticipantInTheRoom TestLeadEndsWithMeetingOrDeparture TestFacilitatorTakesTheLeadBack
+		TestAskToLeadFixesTheVoters TestMoreThanHalfOfThosePresentGiveTheLead TestLeadNeedsASecondSupporter
+		TestTemporaryLeaderLeadsOnlyTheirSession TestLeadIsNotRequestedWhileALeaderIsPresent
+		TestWhoHasTheirWordsIsThemselvesOnANewDevice TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs
+		TestADeviceThatWasLetInIsNewForADay TestConfirmedDeviceCannotChangeOwnVotes
+		TestPeopleTakeTurnsOnASharedDevice TestSharedDeviceActsForActivePersonOnly TestWhoeverLeadsSeesWhatWaits
+		TestCardIsLimitedUntilItsWordsAreReplaced TestCardCannotLockItsOwnerOut
+		TestAdmission_LimitsEverythingThatDescendsFromIt TestAdmittedDevicesReadNoSecret
+		TestMemberWithOnlyACardTakesPart TestInvitationLastsUntilItsMeetingHasEnded
+		TestEndedLinkLeadsOnlyMembersIn TestUseRenewsTheCookie`,
+
+	"8": `TestTheDoorAsksWhetherSomebodyIsHereAlready TestTwoBrowsersOfOnePersonHaveOneVote
+		TestSplitSeats_UndoesAMerge TestMergeSeats_KeepsTheFirst TestMergedSeats_HaveOneVote
+		TestMergedSeats_VoteOfTheWholeGroup TestMergedSeats_ThePersonChoosesTheBallot
+		TestMergedSeats_WhichBallotCounts TestMergedSeats_OneSecretBallot TestSplitSeats_RestoreTheVote
+		TestTwoAnswersOfOnePersonAboutADayCountOnce TestMergeSeats_KeepsThePersonInTheRoomOnce
+		TestMergeSeats_KeepsWordsAndTurn`,
+
+	"9": `TestFormerMembersAndEndorsersHaveNoVote TestLeavingEndsTasksAndTutoring TestRemovalEndsOpenInvitations
+		TestGroupEndsOnlyWhenNothingRuns TestEndedGroupAcceptsOnlyPersonalRights`,
+
+	"10": `TestLaterMeetingApprovesUncontestedMinutes TestProposalsAndMinutesWaitForTheFacilitator
+		TestNoCommandChangesApprovedMinutes TestLaterChangesStandBesideApprovedMinutes
+		TestMostOfThosePresentApproveTheMinutes`,
+
+	"11": `TestProposalsAndMinutesWaitForTheFacilitator`,
+
+	"12": `TestApologiesAreRecordedAndTakenBack TestMinutesListApologiesGuestsAndShortStays
+		TestApologyCanBeUndoneAndRepeated TestApologyLapsesOnlyWithItsDay TestAGuestHasNoSay
+		TestAGuestBecomesAMember TestADeviceDrawsOnlyAnUnusedPseudonym TestNobodyArrivesBeforeTheMeetingRuns
+		TestOpeningClearsOldMarksOfPresence TestMarkingTheSilentAbsentSavesAConsent
+		TestAttendanceIsCorrectedUntilTheApproval TestAVoterWasThere`,
+}
+
+func TestOwnershipRulesHaveTests(t *testing.T) {
+	onPage := map[string]bool{}
+	for _, match := range numberedSection.FindAllStringSubmatch(readFile(t, "docs/rules/ownership.md"), -1) {
+		onPage[match[1]] = true
+		if ownershipTests[match[1]] == "" {
+			t.Errorf("no test is named for section %s", match[1])
+		}
+	}
+
+	existing := testNames(t)
+	for section, tests := range ownershipTests {
+		if !onPage[section] {
+			t.Errorf("the page has no section %s", section)
+		}
+
+		for name := range strings.FieldsSeq(tests) {
+			if !existing[name] {
+				t.Errorf("section %s names %s, which does not exist", section, name)
+			}
+		}
+	}
+}
