@@ -85,7 +85,7 @@ type Options struct {
 	// Sentence translates an error code into a message for users. It takes the language (it, en or it-x-facile) and the
 	// error's arguments. If it returns "", the code itself is shown.
 	Sentence func(code, lang string, args map[string]string) string
-	// Checkpoint returns the signed size and root hash of a workspace's event log, wrapped in a history.Standing. since
+	// Checkpoint returns the signed size and root hash of a workspace's event log, wrapped in a logproof.Standing. since
 	// is an earlier size of the log. If it is not 0, the result also proves that the log has only grown from there. If
 	// Checkpoint is nil, checkpoints are not available.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*logproof.Standing, error)

@@ -13,7 +13,7 @@
 //	drafts      questionnaires that facilitators have begun to write
 //	evaluation  the classifications and citations of evaluators, and the log of who read what
 //
-// It also serves the list of published counts of people (package releases), which needs an owner that runs once.
+// It also serves the list of published counts of people (package publishedcounts), which needs an owner that runs once.
 //
 // The event log is permanent, so its texts are encrypted. The keys are in a separate SQLite file, never in NATS,
 // with its own folder and backups: destroying a key makes its text unreadable in every copy of the log.

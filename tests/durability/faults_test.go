@@ -24,7 +24,7 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-// The fault laboratory runs the whole program, unchanged, on a disk that forgets, refuses and lies (package faults).
+// The fault laboratory runs the whole program, unchanged, on a disk that forgets, refuses and lies (package diskfaults).
 //
 //	life (life_test.go): acknowledged requests ──► cut of the disk ──► restart ──► what was acknowledged still holds
 

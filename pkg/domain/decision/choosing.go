@@ -15,7 +15,7 @@ import (
 
 // This file handles decisions among several options (docs/rules/choices.md). The options are fixed together with the
 // charter. A ballot has a selection of options instead of a yes/no choice, and the rules about voters and deadlines are
-// unchanged. Package options counts the selections.
+// unchanged. Package multichoice counts the selections.
 
 // NoneOfThese is the id of the implicit option "none of these", which voters can select in every choice among options.
 const NoneOfThese = "none"
@@ -29,7 +29,7 @@ type Option struct {
 // AmongOptions reports whether m is a method for a multi-option vote, such as ranking, rather than for a yes/no vote.
 func AmongOptions(m eventv1.Method) bool { return optionMethods[m] != 0 }
 
-// optionMethods maps each voting method that chooses among options to its equivalent in package options.
+// optionMethods maps each voting method that chooses among options to its equivalent in package multichoice.
 var optionMethods = map[eventv1.Method]multichoice.Method{
 	eventv1.Method_METHOD_ONE:      multichoice.One,
 	eventv1.Method_METHOD_APPROVAL: multichoice.Approval,
@@ -37,7 +37,7 @@ var optionMethods = map[eventv1.Method]multichoice.Method{
 	eventv1.Method_METHOD_RANKED:   multichoice.Ranked,
 }
 
-// OptionsRule converts the rule of a multi-option vote to the type that package options uses for counting. If r is nil,
+// OptionsRule converts the rule of a multi-option vote to the type that package multichoice uses for counting. If r is nil,
 // as in imported minutes without a rule, it assumes approval voting.
 func OptionsRule(r *eventv1.Rule, optionCount int) multichoice.Rule {
 	rule := multichoice.Rule{
@@ -212,7 +212,7 @@ func (s *State) OptionIDs() []string {
 	return ids
 }
 
-// OptionBallots returns the rule and the cast ballots of a choice among options, in the form that package options
+// OptionBallots returns the rule and the cast ballots of a choice among options, in the form that package multichoice
 // counts. ballots[i] was cast by p.Voters[voterIndexes[i]].
 func (s *State) OptionBallots(p *Poll) (rule multichoice.Rule, ballots []multichoice.Ballot, voterIndexes []int) {
 	rule = OptionsRule(s.Charter.GetRule(), len(s.Options))

@@ -32,7 +32,7 @@
 // All functions are pure. Players with equal weights share the numbers in their results: do not change them.
 //
 // Other packages decide which conditions a charter's rule reduces to and who belongs to a bloc (decision), what power
-// 0 means for a role (role), and which recorded ballots were pivotal (decision). Package options has the power in
+// 0 means for a role (role), and which recorded ballots were pivotal (decision). Package multichoice has the power in
 // choices among several options.
 package power
 

@@ -13,7 +13,7 @@ import (
 )
 
 // This file computes the figures of a role (voting power, pivotality and success) for a decision among several options
-// (docs/rules/choices.md). They have the same meaning as in a yes/no vote, but come from package options.
+// (docs/rules/choices.md). They have the same meaning as in a yes/no vote, but come from package multichoice.
 
 // Flags of a Judgement whose figures are inexact or missing.
 const (
@@ -134,7 +134,7 @@ func (c *Case) computeJointPower(voters []multichoice.Voter, others [][]multicho
 
 const (
 	// maxPowerSteps limits the computation of voting power for one vote among several options to about a second,
-	// because responses wait for it. The unit is that of options.Power.Steps.
+	// because responses wait for it. The unit is that of multichoice.Power.Steps.
 	maxPowerSteps = 60_000_000
 	// maxQuickSteps is the time budget for individual voters' figures if the caller cannot wait, in steps of about 20
 	// ns. It applies separately to computing their power and to testing whether their ballots decided the result. It is

@@ -3,8 +3,8 @@ package role
 // Effort is the counted work that a case has done. No part of it depends on time.
 type Effort struct {
 	YesNoWork         int // in the unit of power.MaxWork
-	OptionSteps       int // in the unit of options.Power.Steps
-	PowerlessSearches int // calls of options.PowerlessAmong
+	OptionSteps       int // in the unit of multichoice.Power.Steps
+	PowerlessSearches int // calls of multichoice.PowerlessAmong
 }
 
 // Effort returns the work that judging c has taken so far. c.Games must not be shared with other cases.

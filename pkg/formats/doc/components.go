@@ -11,7 +11,7 @@ import (
 )
 
 // This file defines the components that appear only on web pages, not in downloaded documents. Each has a template in
-// components.html and styles in web/src/frame.css.
+// components.html and styles in web/client/src/frame.css.
 
 // Status is a coloured badge that shows a state. The template "status" renders it.
 type Status struct {

@@ -8,7 +8,7 @@ import (
 )
 
 // This file contains the data for the frame, which is the common layout around every page: who is signed in, the
-// breadcrumbs and the tabs. web/src/frame.tsx draws the same layout in the web client.
+// breadcrumbs and the tabs. web/client/src/frame.tsx draws the same layout in the web client.
 
 // User is the person for whom a page is rendered. The zero value is signed out.
 type User struct {
@@ -47,7 +47,7 @@ func NewUser(me *apiv1.MeView) User {
 	return user
 }
 
-// leadingRights names each right as web/src/rights.ts does.
+// leadingRights names each right as web/client/src/rights.ts does.
 func leadingRights(me *apiv1.MeView) string {
 	var rights []string
 	if me.GetAdministers() {

@@ -8,7 +8,7 @@ import (
 	"tavolo/pkg/text/locale"
 )
 
-// This file puts the flat paragraphs of a person's notes together as lists and tables. web/src/meeting/wallnotes.tsx
+// This file puts the flat paragraphs of a person's notes together as lists and tables. web/client/src/meeting/wallnotes.tsx
 // does the same for the projector.
 
 // TypedKind says what a TypedLine is.

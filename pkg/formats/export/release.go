@@ -27,7 +27,7 @@ const defaultThreshold = disclosure.People
 // tablesPerRequest keeps a request below the limit of a NATS message. The list accepts or refuses each request whole.
 const tablesPerRequest = 10_000
 
-// ReleaseFunc adds tables to the list of published counts (package releases).
+// ReleaseFunc adds tables to the list of published counts (package publishedcounts).
 type ReleaseFunc func(context.Context, *peoplev1.ReleaseRequest) error
 
 func (release ReleaseFunc) all(ctx context.Context, tables []*peoplev1.CountTable) error {

@@ -106,7 +106,7 @@ type Document struct {
 	// always gives the same bytes.
 	At time.Time
 	// Sealed is a proof of integrity, not encrypted data: the public key and the signed checkpoints of the event logs,
-	// as text (see package history). It is empty if there is no signature.
+	// as text (see package logproof). It is empty if there is no signature.
 	Sealed string
 
 	// isOpenData permits reuse. Any other document can have private groups and rows of single people.

@@ -26,7 +26,7 @@ func contentText(lang string, entry *feedv1.Entry) string {
 	return strings.Join(lines, "\n")
 }
 
-// isInvisible finds the marks with which typed.Isolate encloses a text.
+// isInvisible finds the marks with which usertext.Isolate encloses a text.
 func isInvisible(r rune) bool { return unicode.Is(unicode.Cf, r) }
 
 // Lines returns the body of an entry as a short news item: the result, whose outcome it is, what has come of it, and the

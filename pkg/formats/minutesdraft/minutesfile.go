@@ -19,7 +19,7 @@ var (
 		`|refused_because|admitted_because|disputes|lot)["']?:`)
 )
 
-// readMinutesFile converts a structured minutes file (see package minutes) into a draft. Lines that a draft cannot
+// readMinutesFile converts a structured minutes file (see package minutesfile) into a draft. Lines that a draft cannot
 // represent are listed in draft.Unused for the user to see. It returns nil if the data is not such a file.
 func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocumentResponse, error) {
 	firstLines := strings.Join(lines[:min(len(lines), 20)], "\n")

@@ -33,7 +33,7 @@ type Option struct {
 
 // Lot describes how a tie was broken by drawing lots. Only one of its fields is set.
 type Lot struct {
-	// Seed is the random seed if Tavolo drew the lots. The draw can be reproduced from it with options.LotOrder.
+	// Seed is the random seed if Tavolo drew the lots. The draw can be reproduced from it with multichoice.LotOrder.
 	Seed string `json:"seed,omitempty"`
 	// Drawn lists the ids of the winning options if people drew the lots by hand.
 	Drawn []string `json:"drawn,omitempty"`

@@ -59,7 +59,7 @@ func hasRefusedWords(member *initiative.Member) bool {
 	return answers.SaysNo(initiative.WordsInMinutes)
 }
 
-// MarksErasures reports whether the reader gets gaptext.Erased for any text whose key or author is gone (see
+// MarksErasures reports whether the reader gets placeholder.Erased for any text whose key or author is gone (see
 // WithErasureMarks). A MinutesFile does not, because importing it again would record the note. Outsiders' pages leave
 // out an empty text.
 func (a Audience) MarksErasures() bool {

@@ -7,7 +7,7 @@ import (
 )
 
 // GeneratedShortID matches the short ids that Tavolo generates. People who joined by invitation get "t" and a number.
-// People whom a facilitator added get "p-" and random hex digits. web/src/parts/people.tsx has the same pattern.
+// People whom a facilitator added get "p-" and random hex digits. web/client/src/parts/people.tsx has the same pattern.
 var GeneratedShortID = regexp.MustCompile(`^(?:t(\d+)|p-([0-9a-f]{4})[0-9a-f]{6})$`)
 
 // NeutralShortID returns the short id that stands in for a name which its owner withholds. One that a minutes file or a

@@ -58,7 +58,7 @@ func (t text) fill(args map[string]string) string {
 
 // elideArticle shortens an Italian article at the end of prefix if the following argument starts with the number 8 or
 // 11, which are spoken with an initial vowel. For example, "il 8 marzo" becomes "l'8 marzo". The client has the same
-// rule in web/src/words.ts.
+// rule in web/client/src/words.ts.
 func elideArticle(prefix, argument string) string {
 	if !vowelNumberPattern.MatchString(argument) {
 		return prefix

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// A member who is listed as Enzo is often written "Enzo Trabucchi". web/src/marks/surnames.ts is the twin of this file.
+// A member who is listed as Enzo is often written "Enzo Trabucchi". web/client/src/marks/surnames.ts is the twin of this file.
 
 //go:embed surnames.json
 var surnamesJSON []byte

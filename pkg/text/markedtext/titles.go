@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// This file finds the words that a hidden name takes with it. web/src/marks/titles.ts is its twin.
+// This file finds the words that a hidden name takes with it. web/client/src/marks/titles.ts is its twin.
 
 //go:embed titles.json
 var titlesJSON []byte

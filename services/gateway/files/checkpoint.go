@@ -20,7 +20,7 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// Signed checkpoints (package history) let a reader prove later that the event log was not changed. They reveal only
+// Signed checkpoints (package logproof) let a reader prove later that the event log was not changed. They reveal only
 // how much a department recorded, so every member of one of its groups may read them.
 
 // historyFile is the name of the download that lists the hashes of all commits of a workspace, for `tavolo verify`.
@@ -68,7 +68,7 @@ func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Hand
 	})
 }
 
-// CheckpointForMember returns a signed checkpoint (history.Standing) of a department's event log. The request's path
+// CheckpointForMember returns a signed checkpoint (logproof.Standing) of a department's event log. The request's path
 // names the department. The caller must be a member of the department, or have read access to it.
 func (fl *Files) CheckpointForMember(r *http.Request) (*logproof.Standing, error) {
 	if err := fl.requireMember(r); err != nil {

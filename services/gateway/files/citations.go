@@ -25,7 +25,7 @@ import (
 )
 
 // Citation is a table that the people service stores for good, so that it can be cited. Neither table that can be cited
-// counts people, so the list of published counts (package releases) has no part in it.
+// counts people, so the list of published counts (package publishedcounts) has no part in it.
 type Citation struct{ *peoplev1.Citation }
 
 // Path returns the address of the citation's page.

@@ -130,7 +130,7 @@ type documentForm struct {
 // AddDocument stores the photo or PDF in an uploaded form, and records it in the session. It returns the form even with
 // an error, so that the page can show the typed fields again.
 //
-// Refusals: session/document-too-large, session/document-missing, and those of documents.Sanitize and of the ledger.
+// Refusals: session/document-too-large, session/document-missing, and those of attachments.Sanitize and of the ledger.
 func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1.Receipt, documentForm, error) {
 	ctx, caller := r.Context(), access.CallerFrom(r.Context())
 	addCmd := &commandv1.AddDocument{Workspace: r.PathValue("workspace"), Session: r.PathValue("session")}

@@ -28,7 +28,7 @@ import (
 //	/open-data/{workspace}/download           public data, for anyone (opendata.go)
 //
 // Counts of people follow the same rules as in `tavolo export`. A count is included only if it reaches the disclosure
-// threshold and reveals nothing in comparison with earlier files (package releases).
+// threshold and reveals nothing in comparison with earlier files (package publishedcounts).
 //
 // All queries run with the caller's rights. A file is built completely before its first byte is sent, so that no client
 // keeps half a file. Because that needs memory, only a few files are built at a time.

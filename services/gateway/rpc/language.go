@@ -11,7 +11,7 @@ import (
 
 type languageKey struct{}
 
-// ForPage returns a context whose responses have their gaps in the page's language (package gaptext). lang is called
+// ForPage returns a context whose responses have their gaps in the page's language (package placeholder). lang is called
 // only when a response has a gap.
 func ForPage(ctx context.Context, lang func() string) context.Context {
 	return context.WithValue(ctx, languageKey{}, lang)

@@ -68,7 +68,7 @@ func (r *Request) MinSequence() uint64 {
 
 // Redirect responds with 303 See Other. It always returns nil, so that handlers can return its result.
 //
-// The script that sends forms (web/src/pageforms.ts) gets the address with status 204, because a browser hides a
+// The script that sends forms (web/client/src/pageforms.ts) gets the address with status 204, because a browser hides a
 // redirect from scripts.
 func (r *Request) Redirect(address string) error {
 	status := http.StatusSeeOther

@@ -1,5 +1,5 @@
 // The frame around every screen but the room and the projector: header, tabs of the group, breadcrumbs and footer.
-// site/doc/frame.html is the same frame for the server's pages. The room does not load this file.
+// pkg/formats/doc/frame.html is the same frame for the server's pages. The room does not load this file.
 import { effect, signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { ask } from "./api";

@@ -1,4 +1,4 @@
-// Keeps drafts of the text fields on the server's pages, until Tavolo has confirmed them. site/forms/drafts.go marks the
+// Keeps drafts of the text fields on the server's pages, until Tavolo has confirmed them. services/gateway/site/forms/drafts.go marks the
 // fields.
 import { type Author, openStore, readDraft, unlessSlow, writeDraft } from "./offline/drafts";
 

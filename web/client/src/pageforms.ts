@@ -45,13 +45,13 @@ function load(address: URL): void {
   setTimeout(() => release?.(), releaseAfter);
 }
 
-// send takes the form that the person sees, and the one that submits its fields (site/forms/protect.go).
+// send takes the form that the person sees, and the one that submits its fields (services/gateway/site/forms/protect.go).
 async function send(form: HTMLFormElement, merged: HTMLFormElement, button: HTMLButtonElement | null): Promise<void> {
   const submission = submissionOf(merged, button);
   const drafts = sendingDrafts(form);
   release = hold(form, button ?? form);
 
-  // With this preference, a redirect comes as a header (site/request.go).
+  // With this preference, a redirect comes as a header (services/gateway/site/request.go).
   const response = await post(submission, { Prefer: "return=minimal" });
   const redirect = response?.getResponseHeader("Location");
   if (redirect) {

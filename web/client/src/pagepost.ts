@@ -13,7 +13,7 @@ export const noticeAfter = 1_000;
 
 // submissionOf returns what the browser would send.
 export function submissionOf(form: HTMLFormElement, button: HTMLButtonElement | null): Submission {
-  // The button's value keeps its position, from which the server tells its form (site/forms/input.go).
+  // The button's value keeps its position, from which the server tells its form (services/gateway/site/forms/input.go).
   const pressed = Object.assign(document.createElement("input"), { type: "hidden" });
   if (button?.name) {
     Object.assign(pressed, { name: button.name, value: button.value });

@@ -1,4 +1,4 @@
-// Sends the secret forms of the server's pages (site/forms/secrets.go) without a navigation. A browser writes the body of
+// Sends the secret forms of the server's pages (services/gateway/site/forms/secrets.go) without a navigation. A browser writes the body of
 // a navigation into its files, so that it can restore the tab.
 import { datingHeaders, setAnswerTrace, thisMoment } from "./offline/unsentwork";
 import {

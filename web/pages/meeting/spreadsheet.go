@@ -10,7 +10,7 @@ import (
 )
 
 // spreadsheetRows returns the cells of a blank spreadsheet for the votes of a past meeting, in English or Italian. A
-// facilitator fills in a row for each person and a column for each decision. Package draft imports the result, and a
+// facilitator fills in a row for each person and a column for each decision. Package minutesdraft imports the result, and a
 // test checks that both agree on the layout. The last column's heading holds instructions; the importer ignores that
 // column because it has no votes.
 func spreadsheetRows(loc doc.Locale) [][]string {

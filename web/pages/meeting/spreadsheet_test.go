@@ -12,7 +12,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Package draft reads the filled table in every format and language, and ignores the empty one.
+// Package minutesdraft reads the filled table in every format and language, and ignores the empty one.
 func TestTemplateIsReadByPackageDraft(t *testing.T) {
 	t.Parallel()
 

@@ -39,7 +39,7 @@ for (const form of document.querySelectorAll("form[data-applies]")) {
   addEventListener("pageshow", () => form.reset());
 }
 
-// A page that prints itself at once does so in web/src/pagedevice.ts, which knows whether minutes lack something.
+// A page that prints itself at once does so in web/client/src/pagedevice.ts, which knows whether minutes lack something.
 document.querySelector("button[data-print]")?.addEventListener("click", () => print());
 
 // A browser that can write into the margins repeats the footer on each page. The policy allows no style in the page.
@@ -90,7 +90,7 @@ lacking?.addEventListener("submit", async (event) => {
   }
 });
 
-// decodeOptions and encodeCredential convert the binary fields of WebAuthn, as web/src/entering/webauthn.ts does.
+// decodeOptions and encodeCredential convert the binary fields of WebAuthn, as web/client/src/entering/webauthn.ts does.
 function decodeOptions(json) {
   const decode = (text) => Uint8Array.from(atob(text.replace(/-/g, "+").replace(/_/g, "/")), (c) => c.charCodeAt(0));
   const decodeId = (value) => ({ ...value, id: decode(value.id) });

@@ -1,5 +1,5 @@
 // The site's only service worker. It shows notices while no page is open, and gives a note-taker the copy of her meetings
-// (web/src/offline/copy) when Tavolo does not answer. The server always comes first, so a new version is never held back.
+// (web/client/src/offline/copy) when Tavolo does not answer. The server always comes first, so a new version is never held back.
 const cacheName = "notebook-3";
 const patience = 4_000; // milliseconds
 

@@ -191,7 +191,7 @@ var (
 	ListAdminAccesses = declare[*peoplev1.LookedRequest, *peoplev1.LookedResponse]("looked", forGateway)
 )
 
-// The methods for the list of published counts of people (package releases).
+// The methods for the list of published counts of people (package publishedcounts).
 var (
 	// Release adds a file's tables to the list, unless they would reveal a small count beside earlier ones.
 	Release = declare[*peoplev1.ReleaseRequest, *peoplev1.ReleaseResponse]("release", forGateway, repeatable)

@@ -1,5 +1,5 @@
 // Package regioninbox keeps the signed files that a region's server has received, and selects from them the figures of a
-// period (docs/rules/figures.md, "Departments on other servers"). Package figurefiles defines the format.
+// period (docs/rules/figures.md, "Departments on other servers"). Package signedfigures defines the format.
 package regioninbox
 
 import (

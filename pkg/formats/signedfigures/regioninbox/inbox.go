@@ -154,7 +154,7 @@ func (in *Inbox) describe(name string, file signedfigures.File) *apiv1.ReceivedF
 
 // Add verifies and stores a file. words may be empty if a file of the same server is stored.
 //
-// Refusals: those of figurefiles.Open, and figures/words-missing, other-words, own-department, taken, future, outdated.
+// Refusals: those of signedfigures.Open, and figures/words-missing, other-words, own-department, taken, future, outdated.
 func (in *Inbox) Add(text, words string) (*apiv1.ReceivedFile, error) {
 	in.writing.Lock()
 	defer in.writing.Unlock()

@@ -8,7 +8,7 @@ import (
 )
 
 // The browser keeps a draft of every <textarea> and of every line of text, with the other choices of their form (see
-// web/src/pagedrafts.ts). A template may set these attributes:
+// web/client/src/pagedrafts.ts). A template may set these attributes:
 //
 //   - data-draft="ID" names the field, where its form's hidden values change between two visits;
 //   - data-no-draft keeps none, where nothing tells one writer from the next;
@@ -73,7 +73,7 @@ func (f *markupForm) hiddenValues() (values []string) {
 	return values
 }
 
-// addSendingTexts gives web/src/pageforms.ts its words.
+// addSendingTexts gives web/client/src/pageforms.ts its words.
 func (m *markup) addSendingTexts(opts RewriteOptions) {
 	if m.bodyStart != nil {
 		m.bodyStart.setAttr("data-sending", opts.say("page/form-sending"))

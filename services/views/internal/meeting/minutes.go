@@ -123,7 +123,7 @@ func getRecorded(
 	return &apiv1.RecordedResponse{Recorded: encoded, Sequence: ws.Sequence()}, err
 }
 
-// affectedDecisions returns the ids for minutes.Recorded.Decided.
+// affectedDecisions returns the ids for minutesfile.Recorded.Decided.
 func affectedDecisions(
 	ctx context.Context, ws *store.Workspace, record *minutesfile.Record, req *apiv1.RecordedRequest,
 ) (ids []string, err error) {

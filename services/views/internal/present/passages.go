@@ -47,7 +47,7 @@ func VotedPassages(vote *decision.State, documents []*aggregate.Aggregate, group
 
 // PassageWording decrypts one version (wording) of a passage in a document that the group writes together. number
 // identifies the version. Text by authors whose personal data was erased is omitted, and a passage that an
-// administrator erased is gaptext.Erased.
+// administrator erased is placeholder.Erased.
 func PassageWording(
 	document *jointdocument.State, group *initiative.State, number uint32, decrypt Decrypt,
 ) jointdocument.FullText {

@@ -292,8 +292,8 @@ func (d *Decrypter) truncate(text string) string {
 }
 
 // Text returns the plain text of an encrypted text, once Fetch has decrypted it. It returns "" if the text is empty,
-// was not fetched, must not be shown, or its key was destroyed. Erased prose is gaptext.Erased (see readsAsErased), and
-// prose whose key is lost is gaptext.Lost.
+// was not fetched, must not be shown, or its key was destroyed. Erased prose is placeholder.Erased (see readsAsErased), and
+// prose whose key is lost is placeholder.Lost.
 func (d *Decrypter) Text(text decider.Words) string {
 	if text.Sealed == nil {
 		return ""

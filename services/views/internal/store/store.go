@@ -60,7 +60,7 @@ type Options struct {
 	// Dir is the folder with one SQLite database per workspace. If it is deleted, the next start rebuilds it from the
 	// log.
 	Dir string
-	// StatisticsDir is the folder with the statistics received from other Tavolo installations (package figurefiles).
+	// StatisticsDir is the folder with the statistics received from other Tavolo installations (package signedfigures).
 	// It is empty if there is no such folder.
 	StatisticsDir string
 	// Fetcher keeps the files in StatisticsDir current. If it is nil, none is fetched.

@@ -9,7 +9,7 @@ export const askedLater = [nameInMinutes, wordsInMinutes, research, besideName];
 // consentsVersion is the version of the wording. Increase it with every change of what a consent means.
 export const consentsVersion = 3;
 
-// researchVersion is the wording of the consent that names evaluators. The server has a copy in site/membership.
+// researchVersion is the wording of the consent that names evaluators. The server has a copy in web/pages/membership.
 const researchVersion = 5;
 
 // answer records the given responses, and returns the sequence of their commit.

@@ -1,5 +1,5 @@
 // Converts between the JSON of the server and the binary fields of WebAuthn. Browsers do this themselves only from
-// Safari 18.4 and Chrome 129. Pages without the client have the same conversion in site/public/pages.js.
+// Safari 18.4 and Chrome 129. Pages without the client have the same conversion in web/pages/public/pages.js.
 
 type Descriptor = { id: string; type: "public-key" };
 

@@ -1,5 +1,5 @@
 // The two questions that a person answers in private: their side, and the consent to research. A facilitator asks them
-// in the same words (site/membership/ask.go).
+// in the same words (web/pages/membership/ask.go).
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Choice, type Problems, Select } from "../parts/form";

@@ -1,5 +1,5 @@
 // The notes of the current item on the wall. The server has already left out the names and words that people refused.
-// Lists and tables are put together as in the minutes (site/doc/prose.go).
+// Lists and tables are put together as in the minutes (pkg/formats/doc/prose.go).
 import type { ComponentChild } from "preact";
 import type { NoteParagraphJson, NotePartJson } from "../gen/tavolo/api/v1/notes_pb";
 import { useLive } from "../live";

@@ -1,5 +1,5 @@
 // Words a line on readers for the member's present consents, and names those who read more than the group. While these
-// are unknown, the line assumes no refusal. The server's counterpart is site/doc/readership.go.
+// are unknown, the line assumes no refusal. The server's counterpart is pkg/formats/doc/readership.go.
 import { signal } from "@preact/signals";
 import { ask, me } from "../api";
 import type { ReadersViewJson } from "../gen/tavolo/api/v1/readers_pb";

@@ -13,7 +13,7 @@ export function named(all: People, participant: string | undefined): string {
   return p ? called(p) : t("web/somebody");
 }
 
-// alias returns what stands for a person whose name is not shown. site/doc/people.go has the same rule, and explains it.
+// alias returns what stands for a person whose name is not shown. pkg/formats/doc/people.go has the same rule, and explains it.
 function alias({ ref = "" }: ParticipantViewJson): string {
   const [, n = ref, hex] = /^(?:t(\d+)|p-([\da-f]{4})[\da-f]{6})$/.exec(ref) ?? [];
   return /^\S+$/.test(ref) ? t("web/participant-n", { n: hex ? String(Number.parseInt(hex, 16)) : n }) : ref || t("web/somebody");

@@ -1,5 +1,5 @@
 // A meeting's place with a web address gets a line of its own, because rows are links already. The server's counterpart
-// is site/doc/place.go.
+// is pkg/formats/doc/place.go.
 import { own } from "../typed";
 
 const webAddress = /(https?:\/\/[^\s<>\\]*[^\s<>\\.,;:!?)'"»”’\]])/i;

@@ -1,5 +1,5 @@
 // The line above a form's button that says who reads the entry, and whether with the member's name
-// (docs/rules/promises.md). The server's counterpart is site/doc/readers.go.
+// (docs/rules/promises.md). The server's counterpart is pkg/formats/doc/readers.go.
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 
 interface Props {

@@ -1,5 +1,5 @@
 // The copy on the device: one document in the browser's cache, beside the client's files (client.ts). Its fields are
-// those of fields.ts. site/public/worker.js knows the same names.
+// those of fields.ts. web/pages/public/worker.js knows the same names.
 import { signal } from "@preact/signals";
 import type { Group } from "./fields";
 import type { MeViewJson } from "../../gen/tavolo/api/v1/account_pb";
