@@ -126,10 +126,8 @@ func (c *aggregateCache) loadUpTo(ctx context.Context, ref aggregateRef, lastSeq
 	if len(commits) > 0 {
 		state = state.Clone() // other requests may be reading the cached state
 	}
-	for _, stored := range commits {
-		if err := state.Apply(stored.Seq, stored.Commit); err != nil {
-			return nil, err
-		}
+	if err := eventlog.Fold(state, commits); err != nil {
+		return nil, err
 	}
 
 	c.mu.Lock()

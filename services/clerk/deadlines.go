@@ -138,13 +138,13 @@ func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Ti
 		return time.Time{}, false, err
 	}
 
-	replayed := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: timer.decision})
-	for _, recorded := range commits {
-		// Advance the clock to at least this commit's time, in case the system clock is behind.
+	for _, recorded := range commits { // the system clock may be behind the log
 		c.clock.Saw(recorded.Commit.GetRecordedAt().AsTime())
-		if err := replayed.Apply(recorded.Seq, recorded.Commit); err != nil {
-			return time.Time{}, false, err
-		}
+	}
+
+	replayed := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: timer.decision})
+	if err := eventlog.Fold(replayed, commits); err != nil {
+		return time.Time{}, false, err
 	}
 	if replayed.Seq < timer.sequence() {
 		return time.Time{}, false, fmt.Errorf("%w; timer %s will be retried", errReplicaLacksCommit, timer.id())

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/eventlog"
 )
 
 // catchUp applies the commits of other ledger processes to a cached aggregate, and reports whether there were any.
@@ -21,10 +22,8 @@ func (l *Ledger) catchUp(ctx context.Context, target aggregateRef) (advanced boo
 	}
 
 	current := cached.Clone()
-	for _, recorded := range newerCommits {
-		if err := current.Apply(recorded.Seq, recorded.Commit); err != nil {
-			return false
-		}
+	if err := eventlog.Fold(current, newerCommits); err != nil {
+		return false
 	}
 
 	l.cache.put(target.workspace, target.Key, current)

@@ -363,10 +363,8 @@ func (l *Ledger) loadAggregate(ctx context.Context, workspace string, key aggreg
 		return nil, err
 	}
 
-	for _, recorded := range commits {
-		if err := state.Apply(recorded.Seq, recorded.Commit); err != nil {
-			return nil, err
-		}
+	if err := eventlog.Fold(state, commits); err != nil {
+		return nil, err
 	}
 
 	l.cache.put(workspace, key, state)
