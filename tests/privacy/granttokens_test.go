@@ -1,6 +1,7 @@
 package privacy
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/testkit/testclock"
@@ -89,15 +91,24 @@ func TestTokenGivesNoOneAccess(t *testing.T) {
 	server, giulia := StartWithExample(t)
 	for _, right := range []apiv1.TokenRight{facilitates, evaluates} {
 		program := newProgram(giulia, "Gestionale", right)
-		isRefused := func(path string) bool {
-			response, _ := MustSend(t, program.Client, http.MethodPost, server.URL()+path, `{}`)
+		refuses := func(path, body string) bool {
+			response, _ := MustSend(t, program.Client, http.MethodPost, server.URL()+path, body)
 			return response.Header.Get("Tavolo-Code") == "token/not-allowed"
 		}
+		isRefused := func(path string) bool { return refuses(path, `{}`) }
 
 		for _, method := range APIMethods() {
-			isForPeople := regexp.MustCompile(`\.(AccountService|FeedService)/|/(ResumeMembership|WordContribution)$`).MatchString(method.Procedure)
+			isForPeople := regexp.MustCompile(`\.(AccountService|FeedService)/|/(EndMembership|ResumeMembership|HandOverLead|WordContribution)$`).MatchString(method.Procedure)
 			if want := isForPeople || (right == evaluates && !method.ReadOnly()); isRefused(method.Procedure) != want {
 				t.Errorf("%v, %s: want refused = %t", right, method.Procedure, want)
+			}
+
+			if fields := method.Descriptor.Input().Fields(); fields.ByName("link_hash") != nil {
+				target := map[protoreflect.Name]string{"initiative": Orari, "decision": Orari + ":s:d"}[fields.ByNumber(2).Name()]
+				withLink := fmt.Sprintf(`{"workspace": %q, %q: %q, "linkHash": "AAAA"}`, DSM, fields.ByNumber(2).Name(), target)
+				if !refuses(method.Procedure, withLink) {
+					t.Errorf("%v, %s: a link for the management is accepted, want a refusal", right, method.Procedure)
+				}
 			}
 		}
 
@@ -146,7 +157,7 @@ func TestMembersSeeWhatProgramsRead(t *testing.T) {
 	member.ExpectPage("/w/"+DSM+"/data", nil, http.StatusOK, "!Registro")
 	member.ExpectPage("/w/"+DSM+"/readers", nil, http.StatusOK, tablesName, "Has not opened anything yet")
 
-	MustCallAs[apiv1.ListRolesResponse](recorder, &apiv1.ListRolesRequest{Workspace: DSM, Initiative: Orari})
+	MustCallAs[apiv1.HomeView](recorder, &apiv1.GetHomeRequest{}) // it names no group
 	member.ExpectPage("/w/"+DSM+"/data", nil, http.StatusOK, recorderName)
 
 	recorder.ExpectPage("/v1/workspaces/"+DSM+"/export/roles.csv?initiative="+Orari, nil, http.StatusOK)

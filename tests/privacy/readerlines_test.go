@@ -161,7 +161,7 @@ func expectLineHolds(t *testing.T, state, line, text string, read map[string]str
 		case says("does not show who wrote"):
 			wantName = gotName
 		case reader == "facilitator" || reader == "administrator":
-			wantName = wantName || says("(today: Gino, Programma and Ivo), see your name")
+			wantName = wantName || says("(today: Gino, Programma (software) and Ivo), see your name")
 		}
 
 		if text != "" && gotText != wantText || gotName != wantName {

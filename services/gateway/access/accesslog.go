@@ -99,7 +99,11 @@ func accessLogKey(reader string, entry *peoplev1.Opened) string {
 func (g *Guard) LogRead(ctx context.Context, req *Request) {
 	caller := req.sender
 	evaluatorLogKind, adminLogKind := req.Method.EvaluatorLogKind, req.Method.AdminLogKind // "" means do not log
-	if caller.isFacilitatingProgram() && req.Method.ReadOnly() {                           // no one watches a program, so each of its queries is logged
+	targets := req.Targets
+	if caller.isFacilitatingProgram() && req.Method.ReadOnly() {
+		// No one watches a program, so each of its queries is logged, also one that does not name its only group.
+		group := caller.Memberships[0]
+		targets = []InitiativeRef{{Workspace: group.Workspace, Initiative: group.Initiative}}
 		adminLogKind = cmp.Or(adminLogKind, ReadOfGroup)
 	}
 	if evaluatorLogKind == "" && adminLogKind == "" {
@@ -119,7 +123,7 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 	}
 
 	var entries []*peoplev1.Opened
-	for _, target := range req.Targets {
+	for _, target := range targets {
 		entry := &peoplev1.Opened{Workspace: target.Workspace, Initiative: target.Initiative, About: subjectID}
 		switch {
 		case adminLogKind != "" && caller.ReadsAsAdministrator(target):

@@ -17,6 +17,9 @@ func (g *Guard) Authorize(ctx context.Context, req *Request) error {
 		if req.Method.NeedsAccount && req.Caller.Account == "" {
 			return decider.Refuse("account/signed-out")
 		}
+		if err := req.checkGivesNoLink(); err != nil {
+			return err
+		}
 		return g.checkOnBehalfRule(ctx, req)
 	}
 
@@ -31,4 +34,14 @@ func (g *Guard) Authorize(ctx context.Context, req *Request) error {
 	// The caller leads the meeting, so check again with a facilitator's rights.
 	req.Caller = req.Caller.asFacilitator(req.Target())
 	return check()
+}
+
+// checkGivesNoLink refuses a token's request that sets a link for the management. Whoever has its secret answers in the
+// management's name, also after the token has ended.
+func (r *Request) checkGivesNoLink() error {
+	command, mayHaveLink := r.Message.(interface{ GetLinkHash() []byte })
+	if mayHaveLink && r.Caller.APITokenID != "" && len(command.GetLinkHash()) > 0 {
+		return decider.Refuse("token/not-allowed")
+	}
+	return nil
 }

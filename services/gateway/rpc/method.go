@@ -276,6 +276,7 @@ func allowStatisticsToken(c *methodConfig) { c.TokenRight = apiv1.TokenRight_TOK
 
 func allowMinutesToken(c *methodConfig) { c.TokenRight = apiv1.TokenRight_TOKEN_RIGHT_MINUTES }
 
+// refuseTokens is above all for a command that gives or takes a person's access, which would outlast the token.
 func refuseTokens(c *methodConfig) { c.RefusesTokens = true }
 
 // calledAutomatically marks a method that pages call automatically, so that a call does not count as user activity.

@@ -179,9 +179,8 @@ var (
 	_ = command[*commandv1.StateConsents](onBehalfOf("participant", "consents.participant"))
 	_ = command[*commandv1.ReportUnloggedDecision](onBehalfOf("by"))
 	_ = command[*commandv1.ChooseTutor](onBehalfOf("participant"), selfOnly)
-	_ = command[*commandv1.EndMembership](onBehalfOf("participant"), afterCommit((*API).withdrawAccess)).
+	_ = command[*commandv1.EndMembership](onBehalfOf("participant"), refuseTokens, afterCommit((*API).withdrawAccess)).
 		preparedBy((*API).prepareEndMembership)
-	// A former member's devices read the group again, and no token may give access.
 	_ = command[*commandv1.ResumeMembership](writtenOffline, refuseTokens, afterCommit((*API).restoreAccess)).
 		preparedBy((*API).checkMayReadmit)
 	_ = command[*commandv1.TakeTask](onBehalfOf("participant"), limitsMembers, writtenOffline).
@@ -224,7 +223,7 @@ var (
 	_ = command[*commandv1.AskToLead](onBehalfOf("participant"), selfOnly).
 		withAccessCheck((*access.Guard).RequireLeadersAbsent)
 	_ = command[*commandv1.AgreeToLead](onBehalfOf("participant"), selfOnly)
-	_ = command[*commandv1.HandOverLead](allowTempLeader)
+	_ = command[*commandv1.HandOverLead](allowTempLeader, refuseTokens)
 	_ = command[*commandv1.ApproveMinutes](onBehalfOf("participant"))
 	_ = command[*commandv1.AdoptMinutes](allowTempLeader, writtenOffline, outlastsLead)
 	// The ledger checks who owns the document.

@@ -51,13 +51,16 @@ func (api *API) getReaders(
 	return view, nil
 }
 
+// programMark keeps a token's name from passing for a person's. The word is the same in all three languages.
+const programMark = " (software)"
+
 // rightsOfPrograms returns the valid tokens that facilitate, because they read all that a facilitator reads.
 func rightsOfPrograms(tokens []*apiv1.TokenView, now time.Time) (rights []*apiv1.RightView) {
 	for _, token := range tokens {
 		isValid := token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(now)
 		if isValid && token.Right == apiv1.TokenRight_TOKEN_RIGHT_FACILITATE {
 			rights = append(rights, &apiv1.RightView{
-				Account: token.Id, Name: token.Name, Initiative: token.Initiative, Grant: apiv1.Grant_GRANT_FACILITATE,
+				Account: token.Id, Name: token.Name + programMark, Initiative: token.Initiative, Grant: apiv1.Grant_GRANT_FACILITATE,
 			})
 		}
 	}
