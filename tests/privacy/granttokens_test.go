@@ -173,7 +173,7 @@ func TestMembersSeeWhatProgramsRead(t *testing.T) {
 	member.ExpectPage("/w/"+DSM+"/readers", nil, http.StatusOK, tablesName, "No longer has access", "decisions.csv")
 }
 
-func TestProgramEntersBallotsAsStaffDoes(t *testing.T) {
+func TestRecordShowsWhatAProgramEntered(t *testing.T) {
 	t.Parallel()
 
 	server, giulia := StartWithExample(t)
@@ -195,6 +195,9 @@ func TestProgramEntersBallotsAsStaffDoes(t *testing.T) {
 		&commandv1.SeatParticipants{Workspace: DSM, Session: session, Seats: []*eventv1.ParticipantSeated{
 			{Participant: voter}, {Participant: others[0]}, {Participant: others[1]},
 		}},
+		&commandv1.RecordContributions{Workspace: DSM, Session: session, Item: item, Contributions: []*commandv1.Contribution{
+			{By: voter, Text: ClearText("Andiamo al lago.")},
+		}},
 		&commandv1.PoseDecision{Workspace: DSM, Decision: vote, Item: item, Question: ClearText("Al lago?")},
 		&commandv1.WriteCharter{Workspace: DSM, Decision: vote, Charter: &eventv1.Charter{
 			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
@@ -211,6 +214,20 @@ func TestProgramEntersBallotsAsStaffDoes(t *testing.T) {
 	program.SendAll(
 		&commandv1.CloseVoting{Workspace: DSM, Decision: vote}, &commandv1.CloseSession{Workspace: DSM, Session: session},
 	)
+
+	byProgram := func() bool {
+		request := &apiv1.ListContributionsRequest{Workspace: DSM, Session: session, Item: item}
+		return MustCallAs[apiv1.ListContributionsResponse](nadia, request).Contributions[0].ByProgram
+	}
+	if !byProgram() {
+		t.Error("the program's contribution reads as the speaker's own, want it marked")
+	}
+	nadia.SendAll(&commandv1.WordContribution{
+		Workspace: DSM, Session: session, Item: item, Number: 1, By: voter, Text: ClearText("Andiamo al mare."),
+	})
+	if byProgram() {
+		t.Error("the speaker's own wording is marked as the program's, want no mark")
+	}
 
 	findings := MustCallAs[apiv1.ListFindingsResponse](giulia.Evaluator("Vera"), &apiv1.ListFindingsRequest{Workspace: DSM})
 	if !slices.ContainsFunc(findings.Findings, func(f *apiv1.FindingView) bool { return f.Code == "entered_by_staff" }) {

@@ -22,10 +22,6 @@ func isParticipantOrFacilitator(actor *eventv1.Actor) bool {
 	return isOrdinaryParticipant(actor) || actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR
 }
 
-func isFacilitatingProgram(actor *eventv1.Actor) bool {
-	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && actor.Token != ""
-}
-
 func isOrdinaryParticipant(actor *eventv1.Actor) bool {
 	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
 }

@@ -229,7 +229,7 @@ func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 	s.setBallot(b.Participant, Ballot{
 		Choice: b.Choice, Selection: b.Selection, EnteredBy: b.EnteredBy, Seq: f.Seq, Acts: len(s.Acts),
 		Origin: origin, Signed: signedIn, ByCard: byCard, Refuted: replacedBallot.Refuted || contradictsEntered,
-		ByProgram: origin == originEntered && isFacilitatingProgram(f.Actor), chosenAt: chosenAt(f.Event),
+		ByProgram: origin == originEntered && f.Actor.IsFacilitatingProgram(), chosenAt: chosenAt(f.Event),
 	})
 }
 

@@ -40,6 +40,8 @@ type Contribution struct {
 	// OwnHand is true if the speaker typed the text personally ("by their own hand") while signed in. It is false if
 	// another person typed the text for them.
 	OwnHand bool
+	// ByProgram is true if a program typed the text. EnteredBy is then empty.
+	ByProgram bool
 	// Withdrawn is true if the text was withdrawn and destroyed. Hidden is true if the facilitator hid the text.
 	Withdrawn, Hidden bool
 	// Reason is why the text was hidden, or destroyed at another person's request.
@@ -229,7 +231,7 @@ func newContribution(recorded *eventv1.ContributionRecorded, at time.Time, f dec
 	typedBySpeaker := recorded.Text != nil && recordedBySpeaker(f, recorded.By)
 	return Contribution{
 		ContributionRecorded: recorded, At: at, Words: encryptedText, Seq: f.Seq,
-		OwnHand: typedBySpeaker,
+		OwnHand: typedBySpeaker, ByProgram: recorded.Text != nil && f.Actor.IsFacilitatingProgram(),
 	}
 }
 
@@ -251,6 +253,7 @@ func applyEdit(c Contribution, edit *eventv1.ContributionWorded, at time.Time, f
 		recorded.Text, recorded.EnteredBy = edit.Text, edit.EnteredBy
 		c.Words = f.SealedText("text", edit.Text).By(recorded.By)
 		c.OwnHand = recordedBySpeaker(f, recorded.By)
+		c.ByProgram = false                                      // no token may reword a contribution
 		c.Withdrawn, c.Hidden, c.Forgotten = false, false, false // these applied only to the old text
 		c.Reason = decider.Words{}
 	}

@@ -73,6 +73,9 @@ func (b builder) contributionLine(contribution *apiv1.ContributionView, allOnIte
 	if contribution.EnteredBy != "" && contribution.EnteredBy != contribution.By {
 		line = line.Add(" " + b.Say("page/entered-by", "who", b.Name(contribution.EnteredBy)))
 	}
+	if contribution.ByProgram {
+		line = line.Add(" " + b.Say("page/entered-by-program"))
+	}
 	if contribution.Corrections > 0 {
 		line = line.Add(" " + b.Say("page/words-corrected", "when", b.Moment(contribution.CorrectedAt)))
 	}

@@ -4623,7 +4623,9 @@ type ContributionView struct {
 	// Only with WORDS_GONE_HIDDEN: the reason. Only for facilitators and the speaker.
 	HiddenReason string `protobuf:"bytes,17,opt,name=hidden_reason,json=hiddenReason,proto3" json:"hidden_reason,omitempty"`
 	// The participant wrote this before the session reached the item.
-	Beforehand    bool `protobuf:"varint,610,opt,name=beforehand,proto3" json:"beforehand,omitempty"`
+	Beforehand bool `protobuf:"varint,610,opt,name=beforehand,proto3" json:"beforehand,omitempty"`
+	// A program typed the text, with a token that facilitates. `entered_by` is then empty.
+	ByProgram     bool `protobuf:"varint,18,opt,name=by_program,json=byProgram,proto3" json:"by_program,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4780,6 +4782,13 @@ func (x *ContributionView) GetHiddenReason() string {
 func (x *ContributionView) GetBeforehand() bool {
 	if x != nil {
 		return x.Beforehand
+	}
+	return false
+}
+
+func (x *ContributionView) GetByProgram() bool {
+	if x != nil {
+		return x.ByProgram
 	}
 	return false
 }
@@ -11059,7 +11068,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x0ftoo_few_answers\x18\xb4\x10 \x01(\bR\rtooFewAnswers\"]\n" +
 	"\rReceivedReply\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x85\x05\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xa4\x05\n" +
 	"\x10ContributionView\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x125\n" +
@@ -11083,7 +11092,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\rhidden_reason\x18\x11 \x01(\tR\fhiddenReason\x12\x1f\n" +
 	"\n" +
 	"beforehand\x18\xe2\x04 \x01(\bR\n" +
-	"beforehand\"\xba\x01\n" +
+	"beforehand\x12\x1d\n" +
+	"\n" +
+	"by_program\x18\x12 \x01(\bR\tbyProgram\"\xba\x01\n" +
 	"\x18ListContributionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x18\n" +

@@ -36,7 +36,7 @@ const (
 	TokenRight_TOKEN_RIGHT_FEEDS TokenRight = 2
 	// Record the minutes of one group.
 	TokenRight_TOKEN_RIGHT_MINUTES TokenRight = 3
-	// Record and read in one group as its facilitator does, but give no one access. The group sees what the token has read.
+	// Record and read in one group as its facilitator does, but change no one's access. The group sees what the token has read.
 	// The token ends when its creator no longer administers the group.
 	TokenRight_TOKEN_RIGHT_FACILITATE TokenRight = 4
 	// Read the department and download its tables as an evaluator does. The groups see what the token has read. The token

@@ -225,6 +225,7 @@ func (c *contribution) view(group *initiative.State, decrypt present.Decrypt) *a
 		Number: c.Number, By: group.CanonicalID(c.By), Kind: c.Kind, Seconds: c.Seconds, Answers: c.Answers,
 		Reply: c.Reply, EnteredBy: c.EnteredBy, At: present.Time(c.At), Sequence: c.Seq, Beforehand: c.Beforehand,
 		Amends: c.Amends, TakesUp: c.TakesUp, Corrections: c.Corrections, CorrectedAt: present.Time(c.CorrectedAt),
+		ByProgram: c.ByProgram,
 	}
 
 	switch {

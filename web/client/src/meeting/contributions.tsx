@@ -63,6 +63,7 @@ function Contribution({ here, item, c, said, writes }: { here: Here; item: ItemV
       <Links c={c} said={said} all={here.all} id={id} />
       {isGone(c) ? null : c.text ? <p class="text">{c.text}</p> : c.textLeftOut ? <LeftOut here={here} item={item} c={c} /> : <p class="note">{t((c.seconds ?? 0) > 0 ? "web/room-no-words" : "web/text-gone")}</p>}
       {(c.text || c.textLeftOut) && c.enteredBy && c.enteredBy !== c.by && <p class="note">{t("web/entered-by", { who: named(here.all, c.enteredBy) })}</p>}
+      {c.byProgram && <p class="note">{t("web/entered-by-program")}</p>}
       <Standing c={c} said={said} later={later} id={id} />
       {(own || here.facilitates || isGone(c) || (c.corrections ?? 0) > 0) && <Loaded file={wording}>{(m) => <m.Wording here={here} item={item} c={c} mend={() => setForm(form === "word" ? undefined : "word")} mending={form === "word"} />}</Loaded>}
       {writes && <Possible here={here} item={item} c={c} form={form} later={later !== undefined} open={setForm} />}

@@ -2599,6 +2599,13 @@ export declare type ContributionViewJson = {
    * @generated from field: bool beforehand = 610;
    */
   beforehand?: boolean;
+
+  /**
+   * A program typed the text, with a token that facilitates. `entered_by` is then empty.
+   *
+   * @generated from field: bool by_program = 18;
+   */
+  byProgram?: boolean;
 };
 
 /**
