@@ -64,3 +64,29 @@ func TestFileKeepsWhatItOmitsOfTheGroup(t *testing.T) {
 		})
 	}
 }
+
+func TestNewMeetingKeepsTheSidesThatItOmits(t *testing.T) {
+	t.Parallel()
+
+	record := typicalSession(t)
+	file, _ := writeAndParse(t, record.snapshot().File(decrypt))
+	recorded := record.recorded()
+	recorded.Session = nil
+
+	declared := func() (sides []string) {
+		for _, step := range minutesfile.Steps(file, recorded, idsAsPseudonyms(file)) {
+			if side := step.Command.GetDeclareCapacity(); side != nil {
+				sides = append(sides, side.Constituency)
+			}
+		}
+		return sides
+	}
+
+	for i, participant := range file.Participants {
+		file.Participants[i] = minutesfile.Participant{ID: participant.ID}
+	}
+	file.Participants[0].Constituency = "volunteer"
+	if diff := cmp.Diff([]string{"volunteer"}, declared()); diff != "" {
+		t.Errorf("sides that the file changes (-want +got):\n%s", diff)
+	}
+}

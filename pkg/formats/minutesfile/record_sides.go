@@ -17,6 +17,11 @@ func (m Member) hasSideOf(participant Participant) bool {
 // changesSideToday reports whether a file's side also holds from now on. A correction leaves a side that the member has
 // taken since the meeting. recorded is zero for a person whom the recorded meeting lacks.
 func (p *importPlan) changesSideToday(member Member, inFile, recorded Participant) bool {
+	// A file that says nothing of a side erases none, unless it takes back the side that it gave.
+	if isSilent := inFile.sameAffiliation(Participant{}); isSilent && recorded.sameAffiliation(Participant{}) {
+		return false
+	}
+
 	isFirstStatement := p.baseline.Session == nil || member.Body != inFile.Body
 	return !member.matches(inFile) && (isFirstStatement || member.hasSideOf(recorded))
 }
