@@ -5,8 +5,10 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"tavolo/cmd/tavolo/apiclient"
 	"tavolo/cmd/tavolo/backups"
@@ -45,7 +47,13 @@ func (c *eraseDepartmentCmd) Run(ctx context.Context, t *terminal.Terminal) erro
 	if err := c.confirm(ctx, t); err != nil {
 		return err
 	}
+
+	// A dropped connection must not leave the other departments offline.
+	signal.Ignore(syscall.SIGHUP, syscall.SIGPIPE)
 	if !isRunning {
+		if isInstalledDir(c.Data) && controlsSystemd() {
+			defer func() { _ = t.Say("cli/erase-department-still-stopped") }()
+		}
 		return c.erase(ctx, t)
 	}
 
@@ -90,12 +98,24 @@ func (c *eraseDepartmentCmd) checkFolder() error {
 	return node.Options{Dir: c.Data, Version: version}.CheckVersion()
 }
 
-// sharesBackupsWithOriginal reports whether the folder was copied by hand and has not run since. It would write to the
-// original's second list of erasures, and the original's next start would erase the department too.
+// sharesBackupsWithOriginal reports whether the folder was copied by hand. It would write to the original's second list
+// of erasures, and the original's next start would erase the department too.
 func (c *eraseDepartmentCmd) sharesBackupsWithOriginal() bool {
+	folders := monitor.ReadBackupFolders(c.Data)
+	if folders.KeysDir == "" || monitor.IsAway(c.Data) {
+		return false
+	}
+
 	manifest := datadir.ReadManifest(filepath.Join(c.Data, datadir.LogFolder, datadir.ManifestFile))
-	isCopy := manifest != nil && manifest.FileIdentity != "" && !manifest.IsOriginal()
-	return isCopy && monitor.ReadBackupFolders(c.Data).KeysDir != "" && !monitor.IsAway(c.Data)
+	isFreshCopy := manifest != nil && manifest.FileIdentity != "" && !manifest.IsOriginal()
+	return isFreshCopy || hasOtherKeys(folders.Source, c.Data)
+}
+
+// hasOtherKeys reports whether source is still a data folder, and is not dir under another name.
+func hasOtherKeys(source, dir string) bool {
+	original, missing := os.Stat(filepath.Join(source, datadir.KeysPart))
+	own, err := os.Stat(filepath.Join(dir, datadir.KeysPart))
+	return source != "" && missing == nil && err == nil && !os.SameFile(original, own)
 }
 
 // checkDepartment accepts an erased department, so that the operator can repeat an interrupted command.

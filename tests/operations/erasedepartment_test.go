@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -280,6 +281,20 @@ func TestEraseDepartment_LeavesOnlyTheOthers(t *testing.T) {
 	expectErased()
 }
 
+func TestEraseDepartment_KeepsTheOthersListOfAccesses(t *testing.T) {
+	t.Parallel()
+
+	d := startTwoDepartments(t)
+	account, cookies := d.admitEvaluator(trialID, lastingID)
+	d.browserWith(cookies).ExpectPage("/v1/workspaces/"+lastingID+"/export/decisions.csv", nil, http.StatusOK)
+	MustCallAs[apiv1.ListRightsResponse](d.Operator(), &apiv1.WithdrawRightRequest{Workspace: lastingID, Account: account})
+
+	d.Stop()
+	d.erase(trialID)
+	d.Start()
+	d.Operator().ExpectPage("/w/"+lastingID+"/readers", nil, http.StatusOK, ">Eva<", "No longer has access", "decisions.csv")
+}
+
 func TestEraseDepartment_BackupsGoOnWithoutIt(t *testing.T) {
 	t.Parallel()
 
@@ -381,9 +396,11 @@ func TestEraseDepartment_RefusalsChangeNothing(t *testing.T) {
 
 	d.backUp()
 	copied := filepath.Join(t.TempDir(), "copied")
-	if err := os.CopyFS(copied, os.DirFS(d.data)); err != nil {
+	if err := exec.Command("cp", "-a", d.data, copied).Run(); err != nil { // with the modes that a start needs
 		t.Fatal(err)
 	}
+	expectRefusal("folder/erasure-in-copy", trialID, "--confirm", trialID, "--data", copied)
+	StartServer(t, node.Options{Dir: copied}).Stop()
 	expectRefusal("folder/erasure-in-copy", trialID, "--confirm", trialID, "--data", copied)
 
 	replaced := filepath.Join(d.data, monitor.ReplacedPrefix+"earlier")

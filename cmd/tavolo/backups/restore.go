@@ -19,6 +19,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog/logproof"
+	"tavolo/pkg/privacy/erasurelist"
 	"tavolo/pkg/storage/shred"
 	"tavolo/services/people"
 )
@@ -225,8 +226,10 @@ func (r Restore) lostCommits(list backupstore.List) (lost int) {
 		return 0
 	}
 
+	erased, _ := erasurelist.Read(erasurelist.In(r.KeysDir)) // the restore reports a damaged copy
 	for workspace, checkpoint := range last.Of {
-		if r.workspace == "" || r.workspace == workspace {
+		isRestored := r.workspace == "" || r.workspace == workspace
+		if isRestored && !erased.HasWorkspace(workspace) {
 			lost += max(0, int(checkpoint.Size)-int(list.Logs[workspace]))
 		}
 	}

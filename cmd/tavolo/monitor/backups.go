@@ -20,6 +20,8 @@ import (
 type BackupFolders struct {
 	DataBackupDir string `json:"record"`
 	KeysDir       string `json:"keys"`
+	// Source is the data folder itself, by which a copy of it can tell that these backups are another's.
+	Source string `json:"source,omitempty"`
 	// Newest is the name of that backup.
 	Newest string `json:"newest,omitempty"`
 	// Names has the backups in each folder, and Mounts the mount point of its disk.
@@ -38,6 +40,9 @@ func NoteBackupFolders(dataDir, dataBackupDir, keysDir, newest string) (err erro
 	folders := BackupFolders{
 		DataBackupDir: dataBackupDir, KeysDir: keysDir, Newest: newest,
 		Names: map[string][]string{}, Mounts: map[string]string{},
+	}
+	if folders.Source, err = filepath.Abs(dataDir); err != nil {
+		return err
 	}
 	for _, dir := range []string{dataBackupDir, keysDir} {
 		if folders.Names[dir], err = backupstore.Read(dir).Names(); err != nil {

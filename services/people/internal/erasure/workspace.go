@@ -10,7 +10,7 @@ import (
 	"tavolo/services/people/internal/evaluation"
 )
 
-// EraseWorkspace deletes what a stopped database has about a department, and the accounts that have no right elsewhere.
+// EraseWorkspace deletes what a stopped database has about a department, and the accounts that no other knows.
 // It is idempotent. The tables come from the schema, so that it also covers those that are added later.
 func EraseWorkspace(ctx context.Context, db *accountdb.DB, list *erasurelist.Writer, workspace string) error {
 	err := db.Write(ctx, func(conn accountdb.Conn) error {
@@ -49,6 +49,14 @@ func accountsOfWorkspace(conn accountdb.Conn, list *erasurelist.Writer, workspac
 		}
 	}
 
+	inTables, err := accountsInTables(conn, `workspace = ?`, workspace)
+	accounts = append(accounts, inTables...)
+	slices.Sort(accounts)
+	return slices.Compact(accounts), err
+}
+
+// accountsInTables returns, sorted, the accounts of all rows that belong to a workspace and meet a condition.
+func accountsInTables(conn accountdb.Conn, condition string, args ...any) (accounts []string, err error) {
 	withWorkspace, err := tablesWithColumn(conn, "workspace")
 	if err != nil {
 		return nil, err
@@ -62,8 +70,7 @@ func accountsOfWorkspace(conn accountdb.Conn, list *erasurelist.Writer, workspac
 		if !slices.Contains(withAccount, table) {
 			continue
 		}
-		found, err := conn.Query(`SELECT DISTINCT account FROM `+table+` WHERE workspace = ? AND account <> ''`, workspace).
-			Strings()
+		found, err := conn.Query(`SELECT DISTINCT account FROM `+table+` WHERE account <> '' AND `+condition, args...).Strings()
 		if err != nil {
 			return nil, err
 		}
@@ -71,7 +78,7 @@ func accountsOfWorkspace(conn accountdb.Conn, list *erasurelist.Writer, workspac
 	}
 
 	slices.Sort(accounts)
-	return slices.Compact(accounts), nil
+	return accounts, nil
 }
 
 func deleteWorkspaceRows(conn accountdb.Conn, workspace string) error {
@@ -91,8 +98,17 @@ func deleteWorkspaceRows(conn accountdb.Conn, workspace string) error {
 
 // removeAccounts lists the accounts that it deletes, or a restore would take them for lost and fill them in.
 func removeAccounts(tx *accountdb.Tx, list *erasurelist.Writer, accounts []string, workspace string) error {
+	elsewhere, err := accountsInTables(tx.Conn, `workspace <> ''`)
+	if err != nil {
+		return err
+	}
+
 	var entries []erasurelist.Entry
 	for _, account := range accounts {
+		// Another department still lists what she read there, or has her request to join.
+		if _, isKnownElsewhere := slices.BinarySearch(elsewhere, account); isKnownElsewhere {
+			continue
+		}
 		if err := removeFromWorkspace(tx, account, workspace); err != nil {
 			return err
 		}
