@@ -32,7 +32,7 @@ func TestBrowserTestsKnowEveryRoute(t *testing.T) {
 	slices.Sort(patterns)
 	want := strings.Join(slices.Compact(patterns), "\n") + "\n"
 
-	const path = "web/e2e/routes.txt"
+	const path = "../../web/client/e2e/routes.txt"
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-package gateway_test
+package edge_test
 
 import (
 	"net/http"

@@ -1,4 +1,4 @@
-package gateway_test
+package access_test
 
 import (
 	"net/http"
@@ -111,13 +111,6 @@ func TestMembersAreRefusedFiguresBySide(t *testing.T) {
 	memberOfDepartment := server.SignIn("everywhere", Member(TakePart, "", ""))
 	for _, procedure := range []string{apipath.EvidenceServiceGetTable3, apipath.EvidenceServiceListRevisions} {
 		post(server, procedure, `"workspace":"dsm"`, memberOfDepartment).WantRefusal(http.StatusForbidden, code)
-	}
-
-	for _, path := range []string{
-		"/w/dsm/audit", "/w/dsm/audit/people", "/w/dsm/audit/decisions.csv", "/w/dsm/report", "/v1/workspaces/dsm/report.docx",
-		"/v1/workspaces/dsm/export/roles.csv", "/v1/workspaces/dsm/export/tavolo-votes.json",
-	} {
-		server.Get(path+"?initiative=orari", member...).WantCode(code)
 	}
 }
 

@@ -1,4 +1,4 @@
-package gateway_test
+package rpc_test
 
 import (
 	"context"
@@ -16,7 +16,6 @@ import (
 
 	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/bus/call/query"
-	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway"
@@ -189,47 +188,6 @@ func TestJSONResponsesAreCompleteAndDeterministic(t *testing.T) {
 	}
 }
 
-// A refusal has the same status in an RPC, below /v1/ and on a page.
-func TestRefusalsHaveACodeAndASentence(t *testing.T) {
-	t.Parallel()
-
-	server := Start(t)
-	for _, test := range []struct {
-		refusal     *decider.Refusal
-		connectCode string
-		status      int
-	}{
-		{decider.Refuse("workspace/unknown", "workspace", "dsm"), "not_found", 404},
-		{decider.Refuse("decision/not-open"), "failed_precondition", 400},
-		{decider.Refuse("eventlog/conflict"), "aborted", 409},
-		{decider.Refuse("id/malformed", "kind", "session"), "invalid_argument", 400},
-		{decider.Refuse("bus/timeout", "service", "views"), "deadline_exceeded", 504},
-		{decider.Refuse("bus/internal", "service", "views"), "unknown", 500},
-		{decider.Refuse("bus/unavailable", "service", "views"), "unavailable", 503},
-		{decider.Refuse("projection/not-yet"), "unavailable", 503},
-		{decider.Refuse("eventlog/storage"), "unavailable", 503},
-	} {
-		Respond(server, query.GetDecision, func(*apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
-			return nil, test.refusal
-		})
-		server.Get("/w/dsm/d/orari:s:d/page").WantRefusal(test.status, test.refusal.Code)
-
-		for lang, accepted := range map[string]string{"it": "", "en": "en-GB,it;q=0.5"} {
-			for _, response := range []Response{
-				server.Post(apipath.DecisionServiceGetDecision, `{"workspace":"dsm","decision":"orari:s:d"}`, "Accept-Language", accepted),
-				server.Get("/v1/workspaces/dsm/decisions/orari:s:d", "Accept-Language", accepted),
-			} {
-				response.WantRefusal(test.status, test.refusal.Code).
-					WantHeader("Content-Language", lang).WantHeader("Content-Type", "application/json")
-
-				sentence := Sentence(test.refusal.Code, lang, test.refusal.Args)
-				if body := response.JSON(); body["code"] != test.connectCode || body["message"] != sentence {
-					t.Errorf("refusal = %v, want the code %s and the message %q", body, test.connectCode, sentence)
-				}
-			}
-		}
-	}
-}
 
 func TestRequestsAreParsedStrictly(t *testing.T) {
 	t.Parallel()

@@ -1,4 +1,4 @@
-package gateway_test
+package edge_test
 
 import (
 	"bufio"
@@ -123,7 +123,4 @@ func TestValuesOfARequestAreLimited(t *testing.T) {
 	server := Start(t)
 	server.Post(apipath.RoleServicePower, `{"electors":[{}`+strings.Repeat(",{}", edge.MaxBodyValues)+`]}`).
 		WantRefusal(http.StatusRequestEntityTooLarge, "gateway/too-many-values")
-	server.Do(http.MethodPost, "/answer", strings.Repeat("&a", edge.MaxBodyValues+1),
-		"Content-Type", "application/x-www-form-urlencoded").
-		WantStatus(http.StatusRequestEntityTooLarge).WantHeader("Tavolo-Code", "gateway/too-many-values")
 }

@@ -1,4 +1,4 @@
-package gateway_test
+package edge_test
 
 import (
 	"errors"
@@ -19,7 +19,11 @@ import (
 )
 
 // misspeltProcedure has the form of a procedure of the API.
-const misspeltProcedure = openSession + "Now"
+const (
+	openSession       = apipath.SessionServiceOpenSession
+	sessionBody       = `{"workspace":"dsm","session":"orari:s"}`
+	misspeltProcedure = openSession + "Now"
+)
 
 // Only Tavolo's own pages and local programs may send requests.
 func TestRequestHostsAndOrigins(t *testing.T) {

@@ -1,4 +1,4 @@
-package gateway_test
+package files_test
 
 import (
 	"crypto/sha256"

@@ -1,4 +1,4 @@
-package gateway_test
+package rpc_test
 
 import (
 	"net/http"

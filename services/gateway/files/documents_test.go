@@ -1,4 +1,4 @@
-package gateway_test
+package files_test
 
 import (
 	"errors"
@@ -25,6 +25,7 @@ import (
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/attachments"
 	. "tavolo/tests/gatewaytest"
+	_ "tavolo/tests/gatewaytest/withpages"
 )
 
 const (
