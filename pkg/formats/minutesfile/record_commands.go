@@ -111,9 +111,13 @@ type Member struct {
 }
 
 func (m *Member) matches(participant Participant) bool {
-	return participant.sameAffiliation(Participant{
+	return participant.sameAffiliation(m.affiliation())
+}
+
+func (m *Member) affiliation() Participant {
+	return Participant{
 		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, Body: m.Body, SpeaksFor: m.SpeaksFor,
-	})
+	}
 }
 
 func (p Participant) sameAffiliation(other Participant) bool {
@@ -144,6 +148,7 @@ func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	if approved := recorded.AsApproved; approved != nil && len(Steps(f, approved, pseudonyms)) == 0 {
 		return nil
 	}
+	keepOmittedSides(f, recorded)
 
 	p := &importPlan{
 		file: f, baseline: recorded, pseudonyms: pseudonyms, openedAt: timestamppb.New(f.Session.OpenedAt),

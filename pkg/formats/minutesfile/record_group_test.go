@@ -90,3 +90,14 @@ func TestNewMeetingKeepsTheSidesThatItOmits(t *testing.T) {
 		t.Errorf("sides that the file changes (-want +got):\n%s", diff)
 	}
 }
+
+func TestFileWithoutSidesCorrectsNoSide(t *testing.T) {
+	t.Parallel()
+
+	record := typicalSession(t)
+	file, _ := writeAndParse(t, record.snapshot().File(decrypt))
+	for i := range file.Participants {
+		file.Participants[i].Constituency = ""
+	}
+	checkNoSteps(t, "a file without sides", file, record.recorded())
+}

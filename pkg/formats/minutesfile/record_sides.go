@@ -1,6 +1,7 @@
 package minutesfile
 
 import (
+	"cmp"
 	"slices"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -14,14 +15,34 @@ func (m Member) hasSideOf(participant Participant) bool {
 	return m.matches(participant)
 }
 
+// keepOmittedSides gives each person whose side the file does not state the one that the record has for that meeting, or
+// else today's. An import would otherwise erase it.
+func keepOmittedSides(f *File, recorded *Recorded) {
+	attendees := map[string]Participant{}
+	if recorded.Session != nil {
+		attendees = recorded.Session.participantsByID()
+	}
+
+	for i := range f.Participants {
+		person := &f.Participants[i]
+		known, hasAttended := attendees[person.ID]
+		if !hasAttended {
+			member := recorded.Members[person.ID]
+			known = member.affiliation()
+		}
+
+		if statesNothing := person.sameAffiliation(Participant{}); statesNothing {
+			person.EmployedByDepartment, person.Body, person.SpeaksFor = known.EmployedByDepartment, known.Body, known.SpeaksFor
+		}
+		if person.Body == known.Body {
+			person.Constituency = cmp.Or(person.Constituency, known.Constituency)
+		}
+	}
+}
+
 // changesSideToday reports whether a file's side also holds from now on. A correction leaves a side that the member has
 // taken since the meeting. recorded is zero for a person whom the recorded meeting lacks.
 func (p *importPlan) changesSideToday(member Member, inFile, recorded Participant) bool {
-	// A file that says nothing of a side erases none, unless it takes back the side that it gave.
-	if isSilent := inFile.sameAffiliation(Participant{}); isSilent && recorded.sameAffiliation(Participant{}) {
-		return false
-	}
-
 	isFirstStatement := p.baseline.Session == nil || member.Body != inFile.Body
 	return !member.matches(inFile) && (isFirstStatement || member.hasSideOf(recorded))
 }
