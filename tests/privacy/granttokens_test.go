@@ -98,7 +98,7 @@ func TestTokenGivesNoOneAccess(t *testing.T) {
 		isRefused := func(path string) bool { return refuses(path, `{}`) }
 
 		for _, method := range APIMethods() {
-			isForPeople := regexp.MustCompile(`\.(AccountService|FeedService)/|/(EndMembership|ResumeMembership|HandOverLead|WordContribution)$`).MatchString(method.Procedure)
+			isForPeople := regexp.MustCompile(`\.(AccountService|FeedService)/|/(EndMembership|ResumeMembership|HandOverLead|NameManagement|RevokeLetterLink|WordContribution)$`).MatchString(method.Procedure)
 			if want := isForPeople || (right == evaluates && !method.ReadOnly()); isRefused(method.Procedure) != want {
 				t.Errorf("%v, %s: want refused = %t", right, method.Procedure, want)
 			}

@@ -188,7 +188,6 @@ func TestJSONResponsesAreCompleteAndDeterministic(t *testing.T) {
 	}
 }
 
-
 func TestRequestsAreParsedStrictly(t *testing.T) {
 	t.Parallel()
 

@@ -188,6 +188,8 @@ var (
 	_ = command[*commandv1.EndTask](allowParticipants, writtenOffline) // the ledger checks who owns the task
 	_ = command[*commandv1.ChangeTask](allowParticipants, limitsMembers, writtenOffline).allowTempLeaderIf(isInSession)
 	_ = command[*commandv1.ReviewTask](writtenOffline, outlastsLead).allowTempLeaderIf(isInSession)
+	_ = command[*commandv1.NameManagement](refuseTokens)
+	_ = command[*commandv1.RevokeLetterLink](refuseTokens)
 	_ = command[*commandv1.ForgetWording]().preparedBy((*API).findWordingKeys)
 	_ = command[*commandv1.RecordVisit](asEvaluator).preparedBy((*API).signVisit)
 	_ = command[*commandv1.WithdrawVisit](asEvaluator).preparedBy((*API).signWithdrawal)
