@@ -197,7 +197,7 @@ test("One casts one's own ballot and those of proxies; awaited is who can vote a
 });
 
 test("A meeting with a hundred votes fits on the live line of whoever leads it", () => {
-  const most = Number(/maxSubscriptions: (\d+)/.exec(readFileSync(join("..", "live", "messages.go"), "utf8"))?.[1]), vote = (id: string, phase: "POSED" | "OPEN" | "CLOSED", voters = 15) => ({ id, phase: `DECISION_PHASE_${phase}` as const, ...(phase === "CLOSED" ? {} : { turnout: { voters } }) });
+  const most = Number(/maxSubscriptions: (\d+)/.exec(readFileSync("../../services/gateway/live/messages.go", "utf8"))?.[1]), vote = (id: string, phase: "POSED" | "OPEN" | "CLOSED", voters = 15) => ({ id, phase: `DECISION_PHASE_${phase}` as const, ...(phase === "CLOSED" ? {} : { turnout: { voters } }) });
   const items = Array.from({ length: 8 }, (_, i) => ({ id: `i:${i}`, decisions: Array.from({ length: 14 }, (_, n) => vote(`${i}-${n}`, i === 5 && n >= 4 ? "OPEN" : n === 0 ? "CLOSED" : "POSED")) }));
   const ids = [...near({ items, currentItem: "i:2" })];
   assert.ok(ids.length <= most / 2, `${ids.length} of ${most} documents, and a meeting has others`);

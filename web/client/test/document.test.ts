@@ -27,7 +27,7 @@ test("A patch gives the next document and leaves this one as it was", () => {
   assert.equal(({} as Record<string, unknown>).polluted, undefined);
 });
 
-// What the gateway tells (live_lines_test.go) is what is understood here.
+// What the gateway tells (services/gateway/live/lines_test.go) is what is understood here.
 const told = JSON.parse(readFileSync(join(import.meta.dirname, "../../services/gateway/testdata/lines.json"), "utf8")) as { what: string; from: Json; to: Json; change: Json }[];
 
 test("What changed in the lines of a list gives the next document, also to who has it already, and is refused about other lines", () => {

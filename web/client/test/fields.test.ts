@@ -57,7 +57,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
     SessionSummary: "closedAt movedFrom calledOffAt calledOffBecause forgotten wholeDay partOf imported",
     MinutesView: "lapse",
     ParticipantView: "leftAt elsewhere forgottenBecause number mergedInto memberSince membershipEnd alike",
-    ContributionView: "seconds answers reply enteredBy at amends takesUp corrections correctedAt",
+    ContributionView: "seconds answers reply enteredBy byProgram at amends takesUp corrections correctedAt",
     DecisionView: `outcomeReason openedAt corrections shortened standingRule recordedBy statedOutcome undecided
       countsWithheld smallCells sources votersWithheld wordingFixed fewCanDoubt lastTask
       correctedTotals passagesChosen ruleNotes staysPrivate`,
