@@ -8,8 +8,10 @@ import (
 	"strings"
 )
 
-// wholeSystemTests is the prefix of the packages whose tests start the whole program, and take minutes.
-const wholeSystemTests = "tests/"
+// testsWholeSystem reports whether a package's tests start the whole program, and so take minutes.
+func testsWholeSystem(path string) bool {
+	return strings.HasPrefix(path, "tests/") && path != "tests/architecture"
+}
 
 // goPackage has paths that are relative to the module.
 type goPackage struct {
@@ -69,7 +71,7 @@ func planQuickRun(files []string, packages []goPackage) (plan quickRun) {
 	var quick, dependents []string
 	for _, p := range packages {
 		isChanged := slices.Contains(changed, p.path)
-		if isChanged && !strings.HasPrefix(p.path, wholeSystemTests) {
+		if isChanged && !testsWholeSystem(p.path) {
 			quick = append(quick, "./"+p.path)
 		} else if isChanged || slices.ContainsFunc(p.dependencies, func(d string) bool { return slices.Contains(changed, d) }) {
 			dependents = append(dependents, p.path)

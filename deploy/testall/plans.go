@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,7 +27,7 @@ func groupPackages(packages []goPackage) (groups packageGroups, err error) {
 		case err != nil:
 			return groups, fmt.Errorf("read package %s: %w", p.path, err)
 		case !hasTests:
-		case strings.HasPrefix(p.path, wholeSystemTests):
+		case testsWholeSystem(p.path):
 			groups.system = append(groups.system, "./"+p.path)
 		default:
 			groups.besideCode = append(groups.besideCode, "./"+p.path)
@@ -50,9 +51,14 @@ func inspectSource(folder string) (hasTests, isConcurrent bool, err error) {
 			return false, false, err
 		}
 		hasTests = hasTests || strings.HasSuffix(file, "_test.go")
-		isConcurrent = isConcurrent || startsGoroutine.Match(source)
+		isConcurrent = isConcurrent || startsGoroutine.Match(source) || startsOwnGateway(folder, source)
 	}
 	return hasTests, isConcurrent, err
+}
+
+// startsOwnGateway reports whether a package of the gateway is tested through a running one, whose requests overlap.
+func startsOwnGateway(folder string, source []byte) bool {
+	return strings.HasPrefix(folder, "services/gateway") && bytes.Contains(source, []byte(`"tavolo/tests/gatewaytest"`))
 }
 
 // plans returns the stages of each command. The Go tests keep all processors busy. The browser tests often wait, so the

@@ -19,6 +19,9 @@ func TestGroupPackages_FindsTestsAndGoroutines(t *testing.T) {
 		"group/a_test.go":     {Data: []byte("\twg.Go(work)\n")},
 		"untested/a.go":       {Data: []byte("\tgo func() {}()\n")},
 		"tests/new/a_test.go": {Data: []byte("\tgo func() {}()\n")},
+
+		"tests/architecture/a_test.go":   {},
+		"services/gateway/rpc/a_test.go": {Data: []byte(`import . "tavolo/tests/gatewaytest"`)},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -26,11 +29,12 @@ func TestGroupPackages_FindsTestsAndGoroutines(t *testing.T) {
 
 	got, err := groupPackages([]goPackage{
 		{path: "pure"}, {path: "statement"}, {path: "group"}, {path: "untested"}, {path: "tests/new"},
+		{path: "tests/architecture"}, {path: "services/gateway/rpc"},
 	})
 	want := packageGroups{
 		system:     []string{"./tests/new"},
-		besideCode: []string{"./pure", "./statement", "./group"},
-		concurrent: []string{"./statement", "./group"},
+		besideCode: []string{"./pure", "./statement", "./group", "./tests/architecture", "./services/gateway/rpc"},
+		concurrent: []string{"./statement", "./group", "./services/gateway/rpc"},
 	}
 	if d := cmp.Diff(want, got, cmp.AllowUnexported(got)); d != "" || err != nil {
 		t.Errorf("groupPackages: error %v (-want +got):\n%s", err, d)

@@ -21,7 +21,7 @@ func findCodes(
 	t.Helper()
 
 	byFolder = map[string]map[string]bool{}
-	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
+	inspect := func(path string, d fs.DirEntry, err error) error {
 		if path == "decider" { // its scenarios are about an invented aggregate
 			return fs.SkipDir
 		}
@@ -63,9 +63,12 @@ func findCodes(
 		})
 
 		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
+	}
+
+	for _, rules := range []string{".", "../readmodel/evidence"} {
+		if err := filepath.WalkDir(rules, inspect); err != nil {
+			t.Fatal(err)
+		}
 	}
 
 	return byFolder, computed
