@@ -28,6 +28,6 @@
 //   - A delegation is the participants who represent an organisation in a group.
 //   - A sealed text is encrypted. Each name and text in the event log has its own key, so that it can be erased.
 //
-// Other packages store events (pkg/eventlog), authorize commands (services/gateway/access/grants.go) and have the
+// Other packages store events (pkg/eventlog), authorize commands (services/gateway/access) and have the
 // sentences that people read (pkg/text/catalogue).
 package domain

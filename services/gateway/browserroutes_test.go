@@ -16,7 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "write the list of routes anew")
 
-// web/e2e/everypage.test.mjs visits the routes in this file.
+// web/client/e2e/everypage.test.mjs visits the routes in this file.
 func TestBrowserTestsKnowEveryRoute(t *testing.T) {
 	t.Parallel()
 

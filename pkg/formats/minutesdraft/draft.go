@@ -16,7 +16,7 @@
 // A file that exceeds a limit is refused with an error code, and is never truncated. The libraries that parse documents
 // can still hang or run out of memory, so a server must call Read in a separate process.
 //
-// Package minutes handles the format of minutes that programs write.
+// Package minutesfile handles the format of minutes that programs write.
 package minutesdraft
 
 import (
