@@ -6,7 +6,7 @@ vars:
   TASK: "{{shellQuote .TASK_EXE}}"
   TESTALL: TESTALL_TASK={{.TASK}} go run ./deploy/testall
   BUF: npx --yes --package=@bufbuild/buf@1.76.0 buf
-  NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+  NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
   GO_BUILD: go build $REBUILD -ldflags="-s -w"
   # The longest packages start first, so that they do not run alone at the end.
   GO_PACKAGES: '{{.GO_PACKAGES | default "./tests/... ./..."}}'
