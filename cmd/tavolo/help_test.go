@@ -33,7 +33,8 @@ func findEnglish(text string) string {
 }
 
 // inspectSource visits the syntax of the command line: this package and those below it, without tests.
-// The benchmarks are left out, because their tables exist only in English.
+// The benchmarks are left out, because their tables exist only in English. So are the stores, whose errors the commands
+// put into their own sentences.
 func inspectSource(t *testing.T, visit func(file string, n ast.Node)) {
 	t.Helper()
 
@@ -41,7 +42,8 @@ func inspectSource(t *testing.T, visit func(file string, n ast.Node)) {
 	below, _ := filepath.Glob("*/*.go")
 	further, _ := filepath.Glob("*/*/*.go")
 	for _, name := range slices.Concat(own, below, further) {
-		if strings.HasSuffix(name, "_test.go") || filepath.Dir(name) == "bench" {
+		isLeftOut := slices.Contains([]string{"bench", "datadir", "backups/backupstore"}, filepath.Dir(name))
+		if strings.HasSuffix(name, "_test.go") || isLeftOut {
 			continue
 		}
 
