@@ -270,6 +270,7 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await enters(page, "Carla"); // without a word that others use it too
   await admitByName(tavolo, group(), "Carla");
   await page.getByLabel("Carla: la tua pagina").waitFor();
+  await page.waitForURL((url) => !url.pathname.startsWith("/enter")); // her name comes first, and her own move would overtake the next
   const { code } = await tavolo.call("AccountService/Invite", { ...group(), uses: 1 });
   await page.goto(`${tavolo.base}/enter#${code}`); // the link would lead Carla straight in
   await page.getByRole("button", { name: "Sono Carla" }).waitFor();
