@@ -196,7 +196,7 @@ func TestRecordShowsWhatAProgramEntered(t *testing.T) {
 			{Participant: voter}, {Participant: others[0]}, {Participant: others[1]},
 		}},
 		&commandv1.RecordContributions{Workspace: DSM, Session: session, Item: item, Contributions: []*commandv1.Contribution{
-			{By: voter, Text: ClearText("Andiamo al lago.")},
+			{By: voter, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Text: ClearText("Andiamo al lago.")},
 		}},
 		&commandv1.PoseDecision{Workspace: DSM, Decision: vote, Item: item, Question: ClearText("Al lago?")},
 		&commandv1.WriteCharter{Workspace: DSM, Decision: vote, Charter: &eventv1.Charter{
