@@ -80,6 +80,43 @@ func TestSessionPage_EmbedsTheAPIResponses(t *testing.T) {
 	}
 }
 
+func TestSessionPage_EmbedsTheNotebookOnlyForItsWriter(t *testing.T) {
+	t.Parallel()
+
+	open := &apiv1.SessionSummary{Id: "orari:s", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN}
+	draft := &apiv1.SessionSummary{Id: "orari:s", Phase: apiv1.SessionPhase_SESSION_PHASE_CLOSED}
+	planned := &apiv1.SessionSummary{Id: "orari:s", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED}
+	for name, test := range map[string]struct {
+		session *apiv1.SessionSummary
+		grant   apiv1.Grant
+		path    string
+		want    bool
+	}{
+		"facilitator":           {open, Facilitate, "/w/dsm/s/orari:s", true},
+		"facilitator, a draft":  {draft, Facilitate, "/w/dsm/s/orari:s", true},
+		"facilitator, a plan":   {planned, Facilitate, "/w/dsm/s/orari:s", false},
+		"facilitator projects":  {open, Facilitate, "/w/dsm/s/orari:s/projector", false},
+		"member":                {open, TakePart, "/w/dsm/s/orari:s", false},
+		"member, after the end": {draft, TakePart, "/w/dsm/s/orari:s", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			server := startWithEchoingClient(t)
+			Return(server, query.GetSession, &apiv1.SessionView{Session: test.session})
+			Return(server, query.GetNotebook, &apiv1.NotebookView{Sequence: 7})
+			Return(server, query.GetInitiative, &apiv1.InitiativeView{Sequence: 7})
+
+			got := server.Get(test.path, server.SignIn("giulia", Member(test.grant, "g"))...).WantOK().JSON()
+			for _, procedure := range []string{apipath.SessionServiceGetNotebook, apipath.InitiativeServiceGetInitiative} {
+				if _, isEmbedded := got[procedure]; isEmbedded != test.want {
+					t.Errorf("%s is embedded: %v, want %v", procedure, isEmbedded, test.want)
+				}
+			}
+		})
+	}
+}
+
 func TestSessionPage_WorksWithoutEmbeddedResponses(t *testing.T) {
 	t.Parallel()
 

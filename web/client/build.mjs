@@ -148,6 +148,14 @@ for (const screen of screens) for (const language of languages) {
   writeFileSync(join(out, `${screen}.${language}.html`), page(files.filter((file) => basename(file) !== entry), framed));
 }
 
+// The notebook is the session's screen of a person who leads. Its page also names what src/meeting/room.tsx loads for her.
+const notebookScripts = ["src/console/console.tsx", "src/screens/session.tsx", "src/notetaker/start.ts", "src/frame.tsx"].flatMap((source) => [...needs(built(source))]);
+const notebookWords = ["", "-attendance", "-behind", "-charter", "-correcting", "-hands", "-leading", "-notebook", "-since", "-unsent"];
+for (const language of languages) {
+  const files = [...new Set(notebookScripts), ...notebookWords.map((part) => wordsFile(language + part))];
+  writeFileSync(join(out, `notebook.${language}.html`), page(files.filter((file) => basename(file) !== entry)));
+}
+
 // What an evening can load, for the copy on the device (src/offline/copy/client.ts): all that the session's screen reaches, however late, but no other screen.
 const reachedFrom = (file, all = new Set()) => {
   if (all.has(file) || !outputs[file] || /^src\/screens\/(?!session)/.test(outputs[file].entryPoint ?? "")) return all;

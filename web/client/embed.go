@@ -6,7 +6,7 @@
 // explains how to build it.
 //
 // Files are served with brotli if the build compressed them, and otherwise with gzip, which is computed once. A page
-// can embed API responses (see WithResponses), and is then private to one person.
+// can embed API responses (see WithEmbedded), and is then private to one person.
 //
 // The gateway sets the security headers and authorizes the embedded responses.
 package client
@@ -216,24 +216,26 @@ func gzipped(data []byte, level int) []byte {
 	return buffer.Bytes()
 }
 
-// embeddedResponsesKey is the context key for the API responses that are embedded in an HTML page.
-type embeddedResponsesKey struct{}
+// embeddedKey is the context key for the API responses that are embedded in an HTML page.
+type embeddedKey struct{}
 
-// Embedded holds the API responses that a page carries, and the time at which they were read.
+// Embedded holds the API responses that a page carries.
 type Embedded struct {
-	Responses map[string]json.RawMessage
-	now       time.Time
+	Responses map[string]json.RawMessage // by procedure path
+	Now       time.Time                  // the client sets its clock by it
+	// IsNotebook selects the page that also names the notebook's files, which members never load.
+	IsNotebook bool
 }
 
-// WithResponses returns a copy of r that tells the handler to embed the given API responses, keyed by procedure path,
-// in the HTML page. Such a page is marked as not cacheable. The client sets its clock by now.
-func WithResponses(r *http.Request, responses map[string]json.RawMessage, now time.Time) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), embeddedResponsesKey{}, Embedded{responses, now}))
+// WithEmbedded returns a copy of r that tells the handler to embed the content in the HTML page. Such a page is marked
+// as not cacheable.
+func WithEmbedded(r *http.Request, content Embedded) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), embeddedKey{}, content))
 }
 
-// EmbeddedIn returns what WithResponses has attached to the request.
+// EmbeddedIn returns what WithEmbedded has attached to the request.
 func EmbeddedIn(r *http.Request) Embedded {
-	content, _ := r.Context().Value(embeddedResponsesKey{}).(Embedded)
+	content, _ := r.Context().Value(embeddedKey{}).(Embedded)
 	return content
 }
 
@@ -246,7 +248,7 @@ func (f staticFile) withResponses(content Embedded) (staticFile, error) {
 	}
 
 	const bodyEndTag = "</body>"
-	now := content.now.UTC().Format("2006-01-02T15:04:05.000Z")
+	now := content.Now.UTC().Format("2006-01-02T15:04:05.000Z")
 	scriptBlock := `<script type="application/json" id="answers" data-at="` + now + `">` + string(data) + "</script>\n"
 	page := bytes.Replace(f.plain(), []byte(bodyEndTag), []byte(scriptBlock+bodyEndTag), 1)
 
@@ -263,8 +265,13 @@ func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen strin
 	w.Header().Set("Cache-Control", revalidate)
 	w.Header().Add("Vary", "Cookie") // the middleware in package edge adds Accept-Language
 
+	content := EmbeddedIn(r)
+	if content.IsNotebook {
+		screen = "notebook"
+	}
+
 	page := h.screenPage(r, screen)
-	if content := EmbeddedIn(r); content.Responses != nil {
+	if content.Responses != nil {
 		// A failure is harmless, because the client then requests the data itself.
 		if privatePage, err := page.withResponses(content); err == nil {
 			w.Header().Set("Cache-Control", noStore)

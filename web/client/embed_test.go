@@ -143,7 +143,7 @@ func TestPageWithEmbeddedResponsesIsNotCached(t *testing.T) {
 		r := httptest.NewRequest(http.MethodGet, "/w/dsm/s/orari:s", nil)
 		r.Header.Set("Accept-Encoding", accepts)
 		if responses != nil {
-			r = WithResponses(r, responses, now)
+			r = WithEmbedded(r, Embedded{Responses: responses, Now: now})
 		}
 		w := httptest.NewRecorder()
 		handler.ServeHTTP(w, r)

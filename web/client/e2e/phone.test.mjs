@@ -56,10 +56,10 @@ after(async () => {
 
 // usable opens the room and gives when its first control was there to be pressed, in milliseconds since the navigation began, and what had come by then: the
 // address, the bytes over the line, and who asked for it ("parser": the page itself named it).
-async function usable(page, cdp) {
+async function usable(page, cdp, address = path) {
   const askedBy = new Map(), ask = ({ request, initiator }) => { askedBy.set(request.url, initiator.type); };
   cdp.on("Network.requestWillBeSent", ask);
-  await page.goto(tavolo.base + path, { waitUntil: "commit" });
+  await page.goto(tavolo.base + address, { waitUntil: "commit" });
   await holds(page, () => window.usable);
   const { at, came } = await page.evaluate(() => window.usable);
   cdp.off("Network.requestWillBeSent", ask);
@@ -72,12 +72,12 @@ async function signedIn(name) {
   return context;
 }
 
-async function phone() {
-  const context = await signedIn("Ada");
-  await context.addInitScript(() => {
+// phone gives a page on the poor line, which notes when its first control is there.
+async function phone(context, control) {
+  await context.addInitScript((control) => {
     performance.setResourceTimingBufferSize(1000);
     new MutationObserver((_, me) => {
-      if (!document.querySelector(".own-hand button:not([disabled])")) return;
+      if (!document.querySelector(control)) return;
       me.disconnect();
       const seen = performance.now(); // what comes later kept nobody from it
       requestAnimationFrame(() => setTimeout(() => { // once it is painted, and what is to be done first is done
@@ -86,7 +86,7 @@ async function phone() {
         window.usable = { at: performance.now(), came: came.map((e) => ({ url: e.name, bytes: e.transferSize })) };
       }));
     }).observe(document, { childList: true, subtree: true });
-  });
+  }, control);
   const page = await context.newPage(), cdp = await context.newCDPSession(page);
   await cdp.send("Network.enable");
   await cdp.send("Network.emulateNetworkConditions", line);
@@ -100,7 +100,7 @@ const told = (list) => `${list.map((n) => Math.round(n)).join(", ")} ms, the qui
 test("On a poor line the room waits twice: for its page, and for the files that the page names", async (t) => {
   const cold = [], warm = [];
   for (let i = 0; i < tries; i++) {
-    const { context, page, cdp } = await phone();
+    const { context, page, cdp } = await phone(await signedIn("Ada"), ".own-hand button:not([disabled])");
     await cdp.send("Network.clearBrowserCache");
     const { at, came } = await usable(page, cdp), [own, ...files] = came, bytes = came.reduce((sum, c) => sum + c.bytes, 0);
     const what = came.map((c) => `${c.by} ${c.bytes} ${c.url}`).join("\n");
@@ -119,6 +119,31 @@ test("On a poor line the room waits twice: for its page, and for the files that 
   t.diagnostic(`the processor slowed down ${slower.toFixed(1)} times, to a mid-range phone's`);
   t.diagnostic(`cold ${told(cold)}`);
   t.diagnostic(`warm ${told(warm)}`);
+});
+
+test("The notebook needs only its page and the files that the page names", async (t) => {
+  const committee = await foundCommittee(tavolo, browser, "taccuino"), meeting = await committee.hold(["Gita"]);
+  const edits = [{ paragraph: "p0", text: { clear: "Ada propone il lago." } }];
+  await committee.call("SessionService/TakeNotes", { session: meeting.session, item: meeting.items[0], edits });
+  const cookies = await committee.marta.context.cookies(), cold = [];
+  await committee.marta.context.close();
+
+  for (let i = 0; i < tries; i++) {
+    const context = await browser.newContext({ viewport: { width: 360, height: 740 }, locale: "it" });
+    await context.addCookies(cookies);
+    const { page, cdp } = await phone(context, ".ProseMirror"), held = [];
+    // Whatever the page does not name stays unanswered, so the notebook opens only if it needs none of that.
+    const html = await (await context.request.get(tavolo.base + meeting.path, { headers: { "Accept-Language": "it" } })).text();
+    const isUnnamed = ({ pathname }) => pathname !== meeting.path && !pathname.endsWith(".woff2") && !html.includes(`"${pathname}">`) && !html.includes(`"${pathname}" `);
+    if (!timed) await page.route(isUnnamed, (route) => { held.push(route.request().url()); });
+
+    const { at, came } = await usable(page, cdp, meeting.path).catch((cause) => assert.fail(`${cause}; unanswered:\n${held.join("\n")}`));
+    assert.match(await readNotes(page, "Gita"), /Ada propone il lago/);
+    cold.push(at);
+    if (i === 0) t.diagnostic(`${Math.round(came.reduce((sum, c) => sum + c.bytes, 0) / 1024)} KB in ${came.length} answers`);
+    await context.close();
+  }
+  if (timed) t.diagnostic(`cold ${told(cold)}`);
 });
 
 test("What happens between the page and its scripts is on the screen, and the page asks for nothing that it brought", async () => {

@@ -273,9 +273,12 @@ interface ErrorBody {
 const passing = /^(aborted|deadline_exceeded|internal|resource_exhausted|unauthenticated|unavailable|unknown)$/;
 export const isOfTheHouse = (connect: string, code: string): boolean => passing.test(connect) && !code.endsWith("/too-large") || /^gateway\/(cross-origin|wrong-host)$/.test(code);
 
+// An early answer was read before the words were here.
+const inLanguage = (answer: unknown): unknown => JSON.parse(notesInLanguage(JSON.stringify(answer)));
+
 // ask puts a question. It throws a Refusal, or an AbortError when the signal says that nobody waits any more.
 export async function ask<Q extends Question>(question: Q, request: Asks<Q>, signal?: AbortSignal, person?: string): Promise<Answers<Q>> {
-  const same = `${question} ${JSON.stringify(request)}`, answer = early.get(same) ?? post(question, request, { "Accept-Language": spoken.peek().language }, signal, person);
+  const same = `${question} ${JSON.stringify(request)}`, answer = early.get(same)?.then(inLanguage) ?? post(question, request, { "Accept-Language": spoken.peek().language }, signal, person);
   early.delete(same);
   return await answer as Answers<Q>;
 }
@@ -309,7 +312,7 @@ export const groupOf = (workspace: string, initiative: string): GetInitiativeReq
 
 // What the page brought with it: answers of the gateway to who opened it, by the address of the question, and when it wrote them. Each is used once, for later
 // it would be old.
-function brought(): Record<string, unknown> {
+export function brought(): Record<string, unknown> {
   const page = document.getElementById("answers");
   heard(Date.parse(page?.dataset.at ?? ""), performance.timeOrigin);
   return JSON.parse(page?.textContent ?? "{}") as Record<string, unknown>;

@@ -15,8 +15,8 @@ import (
 
 // Routes lists the pages for preparing, running and changing a meeting.
 var Routes = []site.Route{
-	{Path: "/w/{workspace}/s/{session}", Kind: site.NoAuthPageRoute, Get: serveClient},
-	{Path: "/w/{workspace}/s/{session}/projector", Kind: site.NoAuthPageRoute, Get: serveClient},
+	{Path: "/w/{workspace}/s/{session}", Kind: site.NoAuthPageRoute, Get: serveRoom},
+	{Path: "/w/{workspace}/s/{session}/projector", Kind: site.NoAuthPageRoute, Get: serveProjector},
 	site.FormPageRoute("/w/{workspace}/s/{session}/change", loadSessionFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/lead", loadLeadFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/words", loadContributionFormPage),

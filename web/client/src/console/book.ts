@@ -12,6 +12,7 @@ import type { Here } from "../meeting/here";
 import { people } from "../parts/people";
 import { dayOf } from "../record/weekday";
 import type { Paragraph } from "../record/paragraphs";
+import { takeFirstAnswers } from "./firstanswers";
 
 export interface Book extends Here, Group {
   // The paragraphs of each item.
@@ -48,6 +49,7 @@ function useLatest<T>({ data, problem, again }: Asked<T>): { data: T | undefined
 // useBook returns no book while the documents are loading. If they cannot be loaded, new notes can still be written.
 export function useBook(here: Here): { book: Book | undefined; documents: Documents } {
   const { workspace, session } = here;
+  takeFirstAnswers(here);
   const copy = useKept(here);
   const initiative = useLatest(useGroup(workspace, here.initiative));
   const typed = useLatest(
