@@ -119,7 +119,9 @@ func (q queries) ListWorkspaces(
 }
 
 func (q queries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
-	return sendQuery(ctx, q, query.ListRoles, apipath.RoleServiceListRoles, req)
+	return query.AllRoles(req, func(page *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
+		return sendQuery(ctx, q, query.ListRoles, apipath.RoleServiceListRoles, page)
+	})
 }
 
 func (q queries) SummariseRoles(

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/formats/export"
 	"tavolo/pkg/privacy/publishedcounts"
@@ -239,8 +240,9 @@ func (fl *Files) collectOpenData(
 			meetings[meeting.Id] = meeting
 		}
 
-		list, err := rpc.ListRoles.Unredacted(ctx, fl.API, &apiv1.ListRolesRequest{
-			Workspace: department.Id, Initiative: group.Initiative.GetId(),
+		request := &apiv1.ListRolesRequest{Workspace: department.Id, Initiative: group.Initiative.GetId()}
+		list, err := query.AllRoles(request, func(page *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
+			return rpc.ListRoles.Unredacted(ctx, fl.API, page)
 		})
 		if err != nil {
 			return nil, nil, err

@@ -31,6 +31,7 @@ type connectStatus struct {
 var connectStatuses = map[string]connectStatus{
 	bus.CodeUnavailable:              {connect.CodeUnavailable, 0},
 	bus.CodeTimeout:                  {connect.CodeDeadlineExceeded, 0},
+	bus.CodeResponseTooLarge:         {connect.CodeFailedPrecondition, 0}, // a retry would get the same
 	bus.CodeTooLarge:                 {connect.CodeInvalidArgument, http.StatusRequestEntityTooLarge},
 	"clock/unconfirmed":              {connect.CodeUnavailable, 0},
 	"eventlog/unavailable":           {connect.CodeUnavailable, 0},

@@ -51,7 +51,7 @@ var expectedCodes = map[string]string{
 		session/document-kind session/document-damaged`,
 	"failed_precondition": `decision/not-open decision/too-late decision/recused workspace/already-founded
 		session/closed account/invitation-ended eventlog/id-reused eventlog/no-workspace feeds/subscription-ended
-		command/id-reused`,
+		command/id-reused bus/response-too-large`,
 }
 
 func TestRefusalsMapToConnectCodes(t *testing.T) {

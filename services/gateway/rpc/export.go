@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 
+	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/formats/export"
 	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -62,7 +63,9 @@ func (q Queries) ListWorkspaces(
 }
 
 func (q Queries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
-	return ListRoles.Call(ctx, q.API, req)
+	return query.AllRoles(req, func(page *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
+		return ListRoles.Call(ctx, q.API, page)
+	})
 }
 
 // GetDecision returns a decision for an export file. The API method hides each voter's stakeholder group, but this

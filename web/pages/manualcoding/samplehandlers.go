@@ -116,7 +116,7 @@ func (s *DecisionSample) draw(r *site.Request, size int) error {
 	if day, err := time.ParseInLocation(time.DateOnly, s.To, zone); err == nil {
 		request.To = timestamppb.New(day.AddDate(0, 0, 1)) // s.To is inclusive, and request.To is exclusive
 	}
-	list, err := rpc.ListRoles.Call(r.Context(), r.API, request)
+	list, err := rpc.Queries{API: r.API}.ListRoles(r.Context(), request)
 	if err != nil {
 		return err
 	}

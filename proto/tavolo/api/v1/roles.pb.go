@@ -125,7 +125,11 @@ type ListRolesRequest struct {
 	// With the full id of a `session` whose minutes are approved: returns the roles at the time of the approval.
 	ForMinutes bool `protobuf:"varint,105,opt,name=for_minutes,json=forMinutes,proto3" json:"for_minutes,omitempty"`
 	// Only decisions on this matter, stated or assumed. Unset: all.
-	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// The most decisions in one response; more than 1000 counts as 1000. 0: the whole list, which is refused above 8 MiB.
+	PageSize uint32 `protobuf:"varint,1200,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
+	// The `next_page_token` of the previous response. Also send its `as_of`, so that all pages describe one moment.
+	PageToken     string `protobuf:"bytes,1201,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -300,7 +304,21 @@ func (x *ListRolesRequest) GetMatter() v1.Matter {
 	return v1.Matter(0)
 }
 
-// ListRolesResponse lists decisions with their roles, in the order in which voting closed.
+func (x *ListRolesRequest) GetPageSize() uint32 {
+	if x != nil {
+		return x.PageSize
+	}
+	return 0
+}
+
+func (x *ListRolesRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+// ListRolesResponse lists decisions with their roles, by workspace and in the order in which voting closed.
 type ListRolesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Version of the role rules.
@@ -310,7 +328,9 @@ type ListRolesResponse struct {
 	// The decisions.
 	Decisions []*DecisionRoles `protobuf:"bytes,3,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	// The response ignores everything recorded after this time.
-	KnownAt       *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=known_at,json=knownAt,proto3" json:"known_at,omitempty"`
+	KnownAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=known_at,json=knownAt,proto3" json:"known_at,omitempty"`
+	// Continues the list as `page_token`. Empty: the list is complete. A page can be short or empty before that.
+	NextPageToken string `protobuf:"bytes,1200,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -371,6 +391,13 @@ func (x *ListRolesResponse) GetKnownAt() *timestamppb.Timestamp {
 		return x.KnownAt
 	}
 	return nil
+}
+
+func (x *ListRolesResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
 }
 
 // DecisionRoles holds the roles in one decision.
@@ -2039,7 +2066,7 @@ var File_tavolo_api_v1_roles_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xe8\x06\n" +
+	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xa6\a\n" +
 	"\x10ListRolesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2065,12 +2092,16 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
 	"forMinutes\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matterJ\x04\bd\x10eJ\x06\b\xca\x04\x10\xcb\x04J\x06\b\x8e\a\x10\x8f\aR\rlatest_labelsR\rearlier_rolesR\x0ebefore_matters\"\xcd\x01\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1c\n" +
+	"\tpage_size\x18\xb0\t \x01(\rR\bpageSize\x12\x1e\n" +
+	"\n" +
+	"page_token\x18\xb1\t \x01(\tR\tpageTokenJ\x04\bd\x10eJ\x06\b\xca\x04\x10\xcb\x04J\x06\b\x8e\a\x10\x8f\aR\rlatest_labelsR\rearlier_rolesR\x0ebefore_matters\"\xf6\x01\n" +
 	"\x11ListRolesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12:\n" +
 	"\tdecisions\x18\x03 \x03(\v2\x1c.tavolo.api.v1.DecisionRolesR\tdecisions\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xa1\a\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12'\n" +
+	"\x0fnext_page_token\x18\xb0\t \x01(\tR\rnextPageToken\"\xa1\a\n" +
 	"\rDecisionRoles\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

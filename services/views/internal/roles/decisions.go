@@ -2,7 +2,6 @@ package roles
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +29,7 @@ import (
 type decisionWithRoles struct {
 	*apiv1.DecisionRoles
 	rowID               int64
+	position            position
 	fullID              string // "initiative:session:decision"
 	question, amendment decider.Words
 	rolesAsOf           time.Time
@@ -43,6 +43,7 @@ type decisionRow struct {
 	outcome, statedOutcome           eventv1.Outcome // statedOutcome is what imported minutes claim
 	sessionKind                      eventv1.SessionKind
 	closedAt, lastEventAt, overdueAt int64
+	firstSeq                         int64
 	listEntry                        present.StoredListing
 	status                           decision.Status
 	encodedRoles                     []byte
@@ -55,16 +56,26 @@ type decisionRow struct {
 // that applied at asOf. It waits until powerDeadline for voting power that is still being computed in the background.
 func (q *Queries) readDecisions(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf, powerDeadline time.Time,
-) (decisions []*decisionWithRoles, err error) {
-	rows, err := selectDecisionRows(ctx, ws, req, asOf)
+) ([]*decisionWithRoles, error) {
+	rows, err := selectDecisionRows(ctx, ws, req, asOf, wholeList())
 	if err != nil {
 		return nil, err
 	}
+	return q.addRoles(ctx, ws, req, rows, asOf, powerDeadline)
+}
 
+// addRoles leaves out the rows on another matter than the requested one, and those without a requested role.
+func (q *Queries) addRoles(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, rows []decisionRow, asOf, powerDeadline time.Time,
+) (decisions []*decisionWithRoles, err error) {
 	history, today := ws.AsOf(asOf), ws.AsToday(asOf)
 	_, isMember := bus.Member(ctx)
 	wantsRoleOf := roleFilter(ctx, req)
 	for i, row := range rows {
+		if req.Matter != 0 && req.Matter != row.classification.MatterOf(row.matter) {
+			continue
+		}
+
 		d, err := row.decode(ws.ID, asOf)
 		if err != nil {
 			return nil, err
@@ -96,7 +107,7 @@ func (q *Queries) readDecisions(
 }
 
 func selectDecisionRows(
-	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time,
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time, page *page,
 ) ([]decisionRow, error) {
 	var where tables.Where
 	where.Add("d.phase = ?", int(decision.Closed))
@@ -117,26 +128,25 @@ func selectDecisionRows(
 	where.AddClassification(req)
 	where.AddOrigin(req.Origin)
 	where.AddIf(req.Kind != 0, "d.kind = ?", int32(req.Kind))
+	if page.after.workspace == ws.ID {
+		where.Add("(d.closed_at, d.first_seq) > (?, ?)", page.after.closedAt, page.after.firstSeq)
+	}
 
 	joinClassification := tables.JoinClassification("d.initiative", "d.first_seq")
 	// d.own is the decision's id within its session, and d.stated is the outcome that imported minutes claim. The table
 	// "judged" has the precomputed roles.
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,
-			d.closed_at, d.last_at, d.due_end, d.question, d.question_commit, d.titles, d.summary, j.roles,
+			d.closed_at, d.first_seq, d.last_at, d.due_end, d.question, d.question_commit, d.titles, d.summary, j.roles,
 			d.held_here, coalesce(g.scope, 0), coalesce(g.area, 0), coalesce(g.stage, 0), coalesce(g.advises, 0), d.matter,
 			coalesce((SELECT state FROM listed WHERE listed.aggregate = d.aggregate), '')
 		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate`+joinClassification+
-		where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
+		where.String()+` ORDER BY d.closed_at, d.first_seq LIMIT ?`, append(where.Args, page.rowsLeft)...)
 	var r decisionRow
-	rows, err := sqlq.Select(query, &r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
-		&r.sessionKind, &r.closedAt, &r.lastEventAt, &r.overdueAt,
+	return sqlq.Select(query, &r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
+		&r.sessionKind, &r.closedAt, &r.firstSeq, &r.lastEventAt, &r.overdueAt,
 		&r.listEntry.Question, &r.listEntry.QuestionCommit, &r.listEntry.Titles, &r.listEntry.Summary, &r.encodedRoles,
 		&r.heldLive, &r.classification.Scope, &r.classification.Area, &r.classification.Stage,
 		&r.classification.Advises, &r.matter, &r.status)
-
-	return slices.DeleteFunc(rows, func(row decisionRow) bool {
-		return req.Matter != 0 && req.Matter != row.classification.MatterOf(row.matter)
-	}), err
 }
 
 // decode converts a database row to a closed decision with its outcome and its still encrypted texts. The caller adds
@@ -147,7 +157,7 @@ func (r decisionRow) decode(workspaceID string, asOf time.Time) (*decisionWithRo
 
 	return &decisionWithRoles{
 		rowID: r.id, fullID: r.sessionID + ":" + r.localID, question: listEntry.Question, titles: listEntry.Titles,
-		amendment: listEntry.Amendment, rolesAsOf: asOf,
+		amendment: listEntry.Amendment, rolesAsOf: asOf, position: r.position(workspaceID),
 		DecisionRoles: &apiv1.DecisionRoles{
 			Workspace: workspaceID, Initiative: initiativeID, Session: localSessionID, Id: r.localID,
 			Outcome: r.outcome, StatedOutcome: r.statedOutcome, SessionKind: r.sessionKind,

@@ -8,11 +8,13 @@ import (
 	"context"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/privacy/audience"
@@ -40,7 +42,7 @@ func New(s *store.Store) *Queries {
 // Endpoints returns the bus endpoints of this package's queries.
 func (q *Queries) Endpoints() []bus.Endpoint {
 	return []bus.Endpoint{
-		bus.Handle(query.ListRoles, store.WithReader(q.store, q.List)),
+		bus.Handle(query.ListRoles, store.WithReader(q.store, q.listPage)),
 		bus.Handle(query.SummariseRoles, store.WithReader(q.store, q.summarise)),
 		bus.Handle(query.Why, store.AtSequence(q.store, q.explainRole)),
 		bus.Handle(query.Power, store.WithReader(q.store, q.getPower)),
@@ -49,10 +51,32 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 	}
 }
 
-// List handles the query ListRoles. It returns the closed decisions that match the request. Each decision says how much
-// say each person and group had in it: their role (none, consultative or decisive) and their voting power.
+// listPage handles the query ListRoles.
+func (q *Queries) listPage(
+	ctx context.Context, reader *store.Reader, req *apiv1.ListRolesRequest,
+) (*apiv1.ListRolesResponse, error) {
+	page, err := requestedPage(req)
+	if err != nil {
+		return nil, err
+	}
+
+	resp, err := q.list(ctx, reader, req, page)
+	if err == nil && req.PageSize == 0 && resp.NextPageToken != "" {
+		return nil, decider.Refuse("query/needs-pages")
+	}
+	return resp, err
+}
+
+// List returns all closed decisions that match the request. Each decision says how much say each person and group had
+// in it: their role (none, consultative or decisive) and their voting power.
 func (q *Queries) List(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRolesRequest,
+) (*apiv1.ListRolesResponse, error) {
+	return q.list(ctx, reader, req, wholeList())
+}
+
+func (q *Queries) list(
+	ctx context.Context, reader *store.Reader, req *apiv1.ListRolesRequest, page *page,
 ) (*apiv1.ListRolesResponse, error) {
 	votingPowerDeadline := powerWaitDeadline(req) // set now, because waiting for the projection also takes time
 	freshness := store.Freshness{AtLeast: req.AtLeastSequence, WaitForLogEnd: req.CaughtUp}
@@ -64,7 +88,10 @@ func (q *Queries) List(
 	asOf := reader.AsOf(req.AsOf)
 	resp := &apiv1.ListRolesResponse{Rules: role.Version, AsOf: timestamppb.New(asOf), KnownAt: reader.KnownAt()}
 
-	for _, ws := range workspaces {
+	for _, ws := range workspaces { // sorted by id
+		if ws.ID < page.after.workspace {
+			continue
+		}
 		if req.ForMinutes {
 			if ws, err = ws.AsApproved(ctx, req.Session); err != nil {
 				return nil, err
@@ -74,31 +101,53 @@ func (q *Queries) List(
 			}
 		}
 
-		decisions, err := q.readDecisions(ctx, ws, req, asOf, votingPowerDeadline)
+		rows, err := selectDecisionRows(ctx, ws, req, asOf, page)
 		if err != nil {
 			return nil, err
 		}
-
-		if req.UsersOnly && req.Who == "" { // only the roles of service users as a group, which need no decryption
-			for _, d := range decisions {
-				d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool { return !isMainRole(j.Who) })
-				present.SetLateness(d.Summary, d.rolesAsOf)
-			}
-		} else if err := decryptAndFilter(ctx, ws, decisions, req); err != nil {
+		decisions, err := q.addRoles(ctx, ws, req, rows, asOf, votingPowerDeadline)
+		if err != nil {
+			return nil, err
+		}
+		if decisions, err = keepRequested(ctx, ws, decisions, req); err != nil {
 			return nil, err
 		}
 
 		for _, d := range decisions {
-			if d.Summary != nil {
-				d.Summary.Tally = nil // evaluators read this list, and unanimous totals reveal ballots
+			resp.Decisions = append(resp.Decisions, d.DecisionRoles)
+			if page.bytesLeft -= proto.Size(d.DecisionRoles); page.bytesLeft < 0 {
+				resp.NextPageToken = d.position.token()
+				return resp, nil
 			}
-			if len(d.Roles) > 0 {
-				resp.Decisions = append(resp.Decisions, d.DecisionRoles)
-			}
+		}
+		if page.rowsLeft -= len(rows); page.rowsLeft == 0 {
+			resp.NextPageToken = rows[len(rows)-1].position(ws.ID).token()
+			return resp, nil
 		}
 	}
 
 	return resp, nil
+}
+
+// keepRequested completes the decisions for the reader, and leaves out the roles that req does not ask for.
+func keepRequested(
+	ctx context.Context, ws *store.Workspace, decisions []*decisionWithRoles, req *apiv1.ListRolesRequest,
+) ([]*decisionWithRoles, error) {
+	if req.UsersOnly && req.Who == "" { // only the roles of service users as a group, which need no decryption
+		for _, d := range decisions {
+			d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool { return !isMainRole(j.Who) })
+			present.SetLateness(d.Summary, d.rolesAsOf)
+		}
+	} else if err := decryptAndFilter(ctx, ws, decisions, req); err != nil {
+		return nil, err
+	}
+
+	for _, d := range decisions {
+		if d.Summary != nil {
+			d.Summary.Tally = nil // evaluators read this list, and unanimous totals reveal ballots
+		}
+	}
+	return slices.DeleteFunc(decisions, func(d *decisionWithRoles) bool { return len(d.Roles) == 0 }), nil
 }
 
 // decryptAndFilter decrypts the decisions' texts and their participants' short ids (such as "u1"), with one request to
@@ -165,7 +214,9 @@ func decryptAndFilter(
 func (q *Queries) summarise(
 	ctx context.Context, reader *store.Reader, req *apiv1.SummariseRolesRequest,
 ) (*apiv1.SummariseRolesResponse, error) {
-	list, err := q.List(ctx, reader, cmp.Or(req.Decisions, &apiv1.ListRolesRequest{}))
+	filter := cmp.Or(req.Decisions, &apiv1.ListRolesRequest{})
+	filter.UsersOnly = true
+	list, err := q.List(ctx, reader, filter)
 	if err != nil {
 		return nil, err
 	}

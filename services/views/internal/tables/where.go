@@ -13,14 +13,14 @@ type Where struct {
 	Args       []any
 }
 
-// Add adds a condition with one placeholder, whose value is arg.
-func (w *Where) Add(condition string, arg any) { w.AddIf(true, condition, arg) }
+// Add adds a condition with the values of its placeholders.
+func (w *Where) Add(condition string, args ...any) { w.AddIf(true, condition, args...) }
 
-// AddIf adds a condition with one placeholder, but only if applies is true.
-func (w *Where) AddIf(applies bool, condition string, arg any) {
+// AddIf adds a condition with the values of its placeholders, but only if applies is true.
+func (w *Where) AddIf(applies bool, condition string, args ...any) {
 	if applies {
 		w.conditions = append(w.conditions, condition)
-		w.Args = append(w.Args, arg)
+		w.Args = append(w.Args, args...)
 	}
 }
 

@@ -161,10 +161,24 @@ export declare type ListRolesRequestJson = {
    * @generated from field: tavolo.event.v1.Matter matter = 850;
    */
   matter?: MatterJson;
+
+  /**
+   * The most decisions in one response; more than 1000 counts as 1000. 0: the whole list, which is refused above 8 MiB.
+   *
+   * @generated from field: uint32 page_size = 1200;
+   */
+  pageSize?: number;
+
+  /**
+   * The `next_page_token` of the previous response. Also send its `as_of`, so that all pages describe one moment.
+   *
+   * @generated from field: string page_token = 1201;
+   */
+  pageToken?: string;
 };
 
 /**
- * ListRolesResponse lists decisions with their roles, in the order in which voting closed.
+ * ListRolesResponse lists decisions with their roles, by workspace and in the order in which voting closed.
  *
  * @generated from message tavolo.api.v1.ListRolesResponse
  */
@@ -196,6 +210,13 @@ export declare type ListRolesResponseJson = {
    * @generated from field: google.protobuf.Timestamp known_at = 4;
    */
   knownAt?: TimestampJson;
+
+  /**
+   * Continues the list as `page_token`. Empty: the list is complete. A page can be short or empty before that.
+   *
+   * @generated from field: string next_page_token = 1200;
+   */
+  nextPageToken?: string;
 };
 
 /**
