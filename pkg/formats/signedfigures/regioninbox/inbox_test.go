@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"tavolo/pkg/domain/decider"
@@ -136,6 +137,35 @@ func TestFetchDue_KeepsTheLastGoodFile(t *testing.T) {
 	if err := errors.Join(in.Remove(file.Name), in.FetchDue(t.Context())); err != nil || counted(t, in) != "" {
 		t.Errorf("after the removal: got %v and %q, want nothing", err, counted(t, in))
 	}
+}
+
+func TestFetchRegularly_FetchesOnceADay(t *testing.T) {
+	north := newSender(t)
+	files := []string{north.sign(true, 2, "a"), north.sign(true, 1, "a"), north.sign(true, 0, "a")}
+	var requests atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, files[int(requests.Add(1)-1)%len(files)])
+	}))
+	defer server.Close()
+
+	synctest.Test(t, func(t *testing.T) {
+		in, start := newInbox(t), time.Now()
+		in.Now = func() time.Time { return monday.Add(time.Since(start)) }
+		if _, err := in.Subscribe(t.Context(), Address(server.URL, "a", "secret"), north.words()); err != nil {
+			t.Fatal(err)
+		}
+		go in.FetchRegularly(t.Context())
+
+		for _, step := range []struct {
+			hours time.Duration
+			want  string
+		}{{23, "a2"}, {25, "a3"}, {47, "a3"}, {49, "a4"}} {
+			time.Sleep(time.Until(start.Add(step.hours * time.Hour)))
+			if got := counted(t, in); got != step.want {
+				t.Errorf("after %d hours: got %q, want %q", step.hours, got, step.want)
+			}
+		}
+	})
 }
 
 func TestSubscribe_NamesWhyAFetchFailed(t *testing.T) {
