@@ -84,16 +84,15 @@ func (s mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 	return nil
 }
 
-// askForMail starts Tavolo, where a member asks for notices by e-mail. Without flags for the password, Tavolo takes it
-// from the environment.
-func askForMail(t *testing.T, authority *Authority, mailURL string, passwordFlags ...string) *Background {
+var mailLogin = []string{"TAVOLO_SMTP_USER=" + mailUser, "TAVOLO_SMTP_PASSWORD=" + mailPassword}
+
+// askForMail starts Tavolo with further settings, and lets a member ask for notices by e-mail.
+func askForMail(t *testing.T, authority *Authority, mailURL string, settings []string) *Background {
 	t.Helper()
 	data := filepath.Join(t.TempDir(), "data")
 	serve := Program(t, "serve", "--data", data, "--listen", "127.0.0.1:0", "--demo",
 		"--smtp", mailURL, "--smtp-from", "avvisi@example.org")
-	if serve.Args = append(serve.Args, passwordFlags...); len(passwordFlags) == 0 {
-		serve.Env = append(serve.Env, "TAVOLO_SMTP_USER="+mailUser, "TAVOLO_SMTP_PASSWORD="+mailPassword)
-	}
+	serve.Env = append(serve.Env, settings...)
 	server, base := authority.StartTrusting(serve)
 
 	invitation, phone := &apiv1.InvitationMade{}, NewPhone()
@@ -110,13 +109,13 @@ func TestMail_SignsInAndSendsOverTLS(t *testing.T) {
 
 	login := WriteFile(t, filepath.Join(t.TempDir(), "login"), []byte(mailUser+"\n"+mailPassword+"\n"))
 	for name, c := range map[string]struct {
-		scheme, host  string
-		isTrusted     bool
-		passwordFlags []string
+		scheme, host string
+		isTrusted    bool
+		settings     []string
 	}{
-		"STARTTLS":                   {"smtp", remoteMailHost, true, []string{"--smtp-login", login}},
-		"implicit TLS":               {"smtps", remoteMailHost, true, nil},
-		"unverified on this machine": {"smtp", "127.0.0.1", false, nil},
+		"STARTTLS":                   {"smtp", remoteMailHost, true, []string{"TAVOLO_SMTP_LOGIN=" + login}},
+		"implicit TLS":               {"smtps", remoteMailHost, true, mailLogin},
+		"unverified on this machine": {"smtp", "127.0.0.1", false, mailLogin},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -127,7 +126,7 @@ func TestMail_SignsInAndSendsOverTLS(t *testing.T) {
 			}
 
 			service := startMailService(t, c.scheme, issuer.Issue(c.host))
-			askForMail(t, authority, c.scheme+"://"+c.host+":"+service.port, c.passwordFlags...)
+			askForMail(t, authority, c.scheme+"://"+c.host+":"+service.port, c.settings)
 
 			ExpectTexts(t, "the e-mail", service.inbox.Next(t), "Is this your address?", "/news/")
 			want := mailUser + ":" + mailPassword + ", TLS true\n" + mailRecipient + ", TLS true\n"
@@ -141,25 +140,32 @@ func TestMail_SignsInAndSendsOverTLS(t *testing.T) {
 func TestMail_UnverifiedServerGetsNeitherPasswordNorMessage(t *testing.T) {
 	t.Parallel()
 
-	for scheme, faults := range map[string][]string{
-		"smtp":  {"unknown authority", "other name", "expired", "no STARTTLS"},
-		"smtps": {"unknown authority", "other name", "expired"},
+	for name, c := range map[string]struct {
+		scheme, certificate string
+		settings            []string
+	}{
+		"STARTTLS, unknown authority":     {"smtp", "unknown authority", mailLogin},
+		"STARTTLS, other name":            {"smtp", "other name", mailLogin},
+		"STARTTLS, expired":               {"smtp", "expired", mailLogin},
+		"implicit TLS, unknown authority": {"smtps", "unknown authority", mailLogin},
+		"implicit TLS, other name":        {"smtps", "other name", mailLogin},
+		"no TLS":                          {"smtp", "", mailLogin},
+		// The mail library sends no password without TLS, so only a relay without one tests Tavolo's own rule.
+		"no TLS, no password": {"smtp", "", nil},
 	} {
-		for _, fault := range faults {
-			t.Run(scheme+", "+fault, func(t *testing.T) {
-				t.Parallel()
-				authority := NewAuthority(t)
-				service := startMailService(t, scheme, authority.InvalidCertificates(remoteMailHost)[fault])
-				server := askForMail(t, authority, scheme+"://"+remoteMailHost+":"+service.port)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			authority := NewAuthority(t)
+			service := startMailService(t, c.scheme, authority.InvalidCertificates(remoteMailHost)[c.certificate])
+			server := askForMail(t, authority, c.scheme+"://"+remoteMailHost+":"+service.port, c.settings)
 
-				Until(t, "Tavolo has tried to send", func() bool {
-					return server.Err.Has("failed to connect to the mail server") || service.received.String() != ""
-				})
-				if got := service.received.String(); got != "" {
-					t.Errorf("the mail server received %q, want nothing", got)
-				}
-				ExpectTexts(t, "the log", server.Err.String(), "!"+mailPassword, "!"+mailRecipient)
+			Until(t, "Tavolo has tried to send", func() bool {
+				return server.Err.Has("failed to connect to the mail server") || service.received.String() != ""
 			})
-		}
+			if got := service.received.String(); got != "" {
+				t.Errorf("the mail server received %q, want nothing", got)
+			}
+			ExpectTexts(t, "the log", server.Err.String(), "!"+mailPassword, "!"+mailRecipient)
+		})
 	}
 }
