@@ -17,7 +17,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// The invariants of roles.md for random decisions among several options.
+// The invariants of DESIGN.md for random decisions among several options.
 
 func drawOptionMinutes(t *rapid.T) *minutesfile.File {
 	return withChange(drawMinutes(t), func(_ *minutesfile.File, d *minutesfile.Decision) {

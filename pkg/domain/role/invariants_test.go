@@ -19,7 +19,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// The invariants (a) to (g) of roles.md for random minutes.
+// The invariants (a) to (g) of DESIGN.md for random minutes.
 
 func formatRole(j role.Judgement) string {
 	return fmt.Sprintf("%s R%d %s, at the decision %s", j.Role, j.Rule, j.Reason, j.RoleAtDecision)
