@@ -296,7 +296,14 @@ func (d *drawnDepartment) heading() string {
 	if d.sent > d.answered {
 		name += `\D+` + d.waits()
 	}
-	return name + fmt.Sprintf(`\D+present: %d of %d\. Items that they proposed: %d of %d\. `, d.users, d.people, d.proposed, d.items)
+	return name + fmt.Sprintf(`\D+present: %d of %d\. Items that they proposed: %s\. `, d.users, d.people, d.proposedInReport())
+}
+
+func (d *drawnDepartment) proposedInReport() string {
+	if d.proposed <= 1 || d.proposed >= d.items-1 {
+		return "withheld"
+	}
+	return fmt.Sprintf("%d of %d", d.proposed, d.items)
 }
 
 func (d *drawnDepartment) waits() string {
@@ -309,8 +316,8 @@ func (d *drawnDepartment) waits() string {
 // yearsRow returns a pattern for the department's row in the table of years. roles is the column that only a report has.
 func (d *drawnDepartment) yearsRow(matter int, roles string) string {
 	proposed := fmt.Sprintf(`\D+%d of %d`, d.proposed, d.items)
-	if isReport := roles != ""; isReport && (d.proposed <= 1 || d.proposed >= d.items-1) {
-		proposed = `\D*withheld`
+	if isReport := roles != ""; isReport {
+		proposed = `\D*` + d.proposedInReport()
 	}
 
 	row := fmt.Sprintf(`%s %s\D*%s%s`, d.id, d.years(matter), roles, proposed)
@@ -428,7 +435,7 @@ func (d *drawnDepartment) row() string {
 	if d.sent > d.answered {
 		name += `\D+` + d.waits()
 	}
-	cells := []string{name, fmt.Sprintf("%d of %d", d.users, d.people), fmt.Sprintf(`%d of %d(\D+Passed: \d+)?`, d.proposed, d.items)}
+	cells := []string{name, fmt.Sprintf("%d of %d", d.users, d.people), d.proposedInReport() + `(\D+Passed: \d+)?`}
 	return strings.Join(append(cells, d.cells(), fmt.Sprintf("Written later: %[1]d of %[1]d", d.items)), `\D+`)
 }
 

@@ -34,6 +34,8 @@ type Input struct {
 	hasWholeLists bool
 	// smallCells is the threshold of a report, and 0 for a screen.
 	smallCells uint32
+	// isPrinted is true for the report's first page in a terminal.
+	isPrinted bool
 
 	// facts is the source of every count and caution.
 	facts *apiv1.Facts

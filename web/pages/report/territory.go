@@ -14,6 +14,7 @@ func loadTerritoryTab(s *tabs.Selection, request *apiv1.GetFactsRequest) (report
 
 // TerritoryOverview returns a territory's tables for the terminal.
 func TerritoryOverview(loc doc.Locale, input Input) doc.Document {
+	input.isPrinted = true
 	r := report{loc, input}
 	document := doc.Document{Kind: r.subtitle("page/territory-report"), Title: doc.UserText(input.Name)}
 	document.Add(append(r.dateLines(), r.overviewInTerminal(r.departments())...)...)

@@ -162,7 +162,7 @@ func (r report) departmentsTable(departments []overviewtext.Department, withCaut
 
 func (r report) proposedCell(d overviewtext.Department) doc.Line {
 	cell, counts := r.proposalsCell(d), d.Counts()
-	if counts.Proposed.IsNumber() && !counts.Proposed.IsZero() {
+	if counts.Proposed.IsNumber() && !counts.Proposed.IsZero() && !r.withholdsProposals(d) {
 		cell = stacked(cell, r.Plain("page/region-cell-adopted", "count", r.words().Figure(counts.Adopted)))
 	}
 	return cell

@@ -51,6 +51,27 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 	}
 }
 
+func TestTerminalWithholdsAllProposalsOrNone(t *testing.T) {
+	t.Parallel()
+
+	printed := func(raised uint32) string {
+		headline := headlineOf("Zocca", "decisive")
+		headline.FirstPage.Proposals = &apiv1.UsersProposals{AllItems: 23, Raised: raised, Passed: raised}
+		input := sampleTerritory()
+		input.Filter = &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{From: march}}
+		input.facts = factsWith(&apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}})
+
+		var terminal strings.Builder
+		doctest.Want(t, "error", doc.Text(&terminal, TerritoryOverview("en", input)), nil)
+		return terminal.String()
+	}
+
+	doctest.WantTexts(t, "a share", printed(9), "9 of 23", "Passed: 9")
+	for _, raised := range []uint32{1, 22, 23} {
+		doctest.Want(t, fmt.Sprint(raised, " items read as none"), printed(raised), printed(0))
+	}
+}
+
 func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 	t.Parallel()
 

@@ -38,9 +38,8 @@ func (r report) cameAndProposed(d overviewtext.Department) doc.Line {
 	}
 
 	unbroken := strings.NewReplacer(" ", "\u00a0").Replace
-	proposed, known := d.KnownProposals()
-	items := r.Say("page/years-proposed", "count", unbroken(r.words().FigureOf(proposed, known)))
-	if known.IsZero() {
+	items := r.Say("page/years-proposed", "count", unbroken(doc.PlainText(r.proposalsCell(d))))
+	if _, known := d.KnownProposals(); known.IsZero() {
 		items = r.Say("page/region-no-items") + "."
 	}
 	return quiet(r.Say("page/years-came", "count", unbroken(doc.PlainText(r.cameCell(d.Counts())))) + " " + items)

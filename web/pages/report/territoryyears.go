@@ -143,9 +143,14 @@ func (r report) gapInYears(d overviewtext.Department) doc.Line {
 	return quiet(r.words().Gap(d))
 }
 
+func (r report) withholdsProposals(d overviewtext.Department) bool {
+	items := d.Page().GetProposals()
+	return (r.input.isReport() || r.input.isPrinted) && overviewtext.ProposalsInTerritoryReport(items) != items
+}
+
 // proposalsCell counts only the items with a known proposer, so that one item without cannot hide a share of zero.
 func (r report) proposalsCell(d overviewtext.Department) doc.Line {
-	if items := d.Page().GetProposals(); r.input.isReport() && overviewtext.ProposalsInTerritoryReport(items) != items {
+	if r.withholdsProposals(d) {
 		return r.Plain("page/region-figure-withheld")
 	}
 
