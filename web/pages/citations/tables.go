@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/formats/doc"
 	"tavolo/web/pages/internal/tabs"
 )
@@ -61,16 +62,19 @@ func (p page) table(caption string, columns []string, rows []map[string]string) 
 
 		table.Columns = append(table.Columns, p.file.Heading(column, p.language()))
 		for i, row := range rows {
-			table.Rows[i] = append(table.Rows[i], doc.Plain(p.cell(column, row[column])))
+			table.Rows[i] = append(table.Rows[i], doc.Plain(p.cell(column, row)))
 		}
 	}
 	return table
 }
 
-func (p page) cell(column, value string) string {
+func (p page) cell(column string, row map[string]string) string {
+	value := row[column]
 	switch {
 	case value == "":
 		return "–"
+	case strings.HasSuffix(column, "_role") && decision.Label(row["label"]) == decision.LabelQuestioned:
+		return p.MarkWord(row["label"]) // the file keeps the role of a questioned agreement, but no page shows it
 	case strings.HasSuffix(column, "percent"):
 		return p.LocalizeDecimal(value)
 	}
