@@ -3,6 +3,8 @@ package decisions
 import (
 	"slices"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/domain/italy"
@@ -190,9 +192,8 @@ func (b Builder) OutcomeReason() string {
 	return reason
 }
 
-// closingTime omits the noon that stands for a whole day in past minutes. Minutes that were approved earlier have it.
-func (b Builder) closingTime() string {
-	at := b.Decision.ClosedAt
+// statedTime omits the noon that stands for a whole day in past minutes. Minutes that were approved earlier have it.
+func (b Builder) statedTime(at *timestamppb.Timestamp) string {
 	isWholeDay := b.Decision.FromPastMinutes && at.AsTime().Equal(italy.Noon(at.AsTime()))
 	if isWholeDay && edition.Number(string(b.Locale)) >= edition.AsSaid {
 		return b.Date(at)
@@ -220,7 +221,7 @@ func (b Builder) State() string {
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && b.hasOnlyOutcome():
 		return b.Say("page/stated-on", "day", b.Date(decision.ClosedAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && decision.ClosedAt != nil:
-		return b.Say("page/closed-at", "when", b.closingTime())
+		return b.Say("page/closed-at", "when", b.statedTime(decision.ClosedAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED:
 		return b.Say("page/closed")
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK:

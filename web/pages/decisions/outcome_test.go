@@ -28,3 +28,15 @@ func TestPastVoteGetsNoTimeThatItsMinutesLack(t *testing.T) {
 	doctest.Want(t, "a stated time", state(18, edition.Current), "Voting closed on 5 March 2026, 18:00.")
 	doctest.Want(t, "approved earlier", state(12, edition.WithOwnDeadlines), "Voting closed on 5 March 2026, 12:00.")
 }
+
+func TestProofGetsNoTimeThatItsMinutesLack(t *testing.T) {
+	t.Parallel()
+
+	view := viewOfTerms(sampleTerms(t, `method: METHOD_MAJORITY`, ""))
+	view.FromPastMinutes = true
+	noon := timestamppb.New(time.Date(2026, time.March, 5, 12, 0, 0, 0, italy.Zone))
+	proof := []*apiv1.Proof{{Events: []string{"voting_closed"}, OccurredAt: noon, RecordedAt: noon}}
+
+	lines := Builder{People: doc.NewGroupPeople("en", nil), Decision: view}.evidenceLines(proof)
+	doctest.Want(t, "proof", doc.PlainText(lines[0]), "5 March 2026: Voting closed")
+}

@@ -108,7 +108,7 @@ func (b Builder) evidenceLines(commits []*apiv1.Proof) (lines []doc.Line) {
 			descriptions = summary
 		}
 
-		text := b.Moment(commit.OccurredAt) + ": " + strings.Join(descriptions, "; ")
+		text := b.statedTime(commit.OccurredAt) + ": " + strings.Join(descriptions, "; ")
 		if commit.RecordedAt.AsTime().Sub(commit.OccurredAt.AsTime()) > time.Hour { // imported minutes or a correction
 			text += " (" + b.Say("page/why-recorded", "when", b.Moment(commit.RecordedAt)) + ")"
 		}
