@@ -10,7 +10,7 @@ import (
 )
 
 // Sides returns the present side of the people in these decisions, by pseudonym. It omits the groups that the caller
-// may not read.
+// may not read, and is empty for an evaluator, to whom a group shows no side.
 func (c Client) Sides(ctx context.Context, decisions []*apiv1.DecisionRoles) (map[string]string, error) {
 	sides, asked := map[string]string{}, map[[2]string]bool{}
 	for _, decision := range decisions {
@@ -27,7 +27,9 @@ func (c Client) Sides(ctx context.Context, decisions []*apiv1.DecisionRoles) (ma
 			return nil, err
 		}
 		for _, member := range group.GetParticipants() {
-			sides[member.Participant] = cmp.Or(member.Constituency, "undeclared")
+			if isForEvaluator := member.Number != 0; !isForEvaluator {
+				sides[member.Participant] = cmp.Or(member.Constituency, "undeclared")
+			}
 		}
 	}
 
