@@ -233,15 +233,17 @@ def share_cautions(votes):
 
 def decided_alone_cautions(votes):
     """The caution arises only where the median of all roles is decisive. votes are those that count."""
-    def followed_the_group(v):
-        return v["reason"] == "advice_adopted" or has("elsewhere")(v) and v["effect"] != "not_adopted"
+    def bypassed_the_users(v):
+        if has("elsewhere")(v):
+            return v["effect"] == "not_adopted"
+        return v["reason"] not in ("advice_given", "advice_adopted")
 
     without_the_group = [v for v in votes if has("decided_alone")(v) or has("elsewhere")(v)]
     alone = len(without_the_group)
     if median(counted(votes)) != "decisive" or 5 * alone < len(votes):
         return
 
-    unheeded = sum(not followed_the_group(v) for v in without_the_group)
+    unheeded = sum(bypassed_the_users(v) for v in without_the_group)
     if many_exclusions(unheeded, len(votes)) or alone >= LEAST and exceeds(alone, len(votes), Fraction(1, 10)):
         yield "decided_alone", alone, len(votes)
 

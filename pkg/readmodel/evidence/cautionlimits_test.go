@@ -118,6 +118,22 @@ func TestDecidedAloneSaysWhetherItFollowedTheGroup(t *testing.T) {
 	}
 }
 
+// Evaluators read advice_given in the place of advice_adopted.
+func TestDecidedAloneIsTheSameForEvaluators(t *testing.T) {
+	t.Parallel()
+
+	for decidedAlone, want := range map[int]int{3: 0, 5: 1} {
+		for _, reason := range []role.Reason{role.AdviceAdopted, role.AdviceGiven} {
+			data := flawlessRows(12, decidedAlone, func(v *evidence.Vote) {
+				v.Role, v.Reason, v.Traits = role.Consultative, reason, evidence.WasDecidedAlone
+			})
+			if got := cautionsWith(evidence.DecidedAlone, data); len(got) != want || want > 0 && got[0].FollowedGroup {
+				t.Errorf("%s in %d of 12 decisions: got %+v, want %d that pages show", reason, decidedAlone, got, want)
+			}
+		}
+	}
+}
+
 func TestDecidedAloneNeedsADecisiveMedian(t *testing.T) {
 	t.Parallel()
 

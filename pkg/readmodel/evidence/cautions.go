@@ -172,27 +172,29 @@ func (r PeriodData) decisionIDs(keep func(*Vote) bool) (ids []string) {
 
 // decidedAloneCautions warns if too many decisions were taken by a single person who is not a service user. Their share
 // must be at least a fifth. It must also be statistically significant, either for all these decisions or for just the
-// decisions that ignored the users' advice.
+// decisions that are known to have bypassed the users.
+//
+// Whether one person followed the users' advice is kept from evaluators, so it counts neither way, for any reader.
 func (r PeriodData) decidedAloneCautions() []Caution {
 	if r.Roles().Median() != role.Decisive { // the counts already show that others decide
 		return nil
 	}
 
 	const withoutTheGroup = WasDecidedAlone | WasDecidedElsewhere
-	var ignoredAdviceRate Share
-	for i := range r.Votes {
-		if v := &r.Votes[i]; v.CountsInRoleStats() {
-			followedGroup := v.Reason == role.AdviceAdopted || v.Traits.Has(WasDecidedElsewhere) && isInForce(v)
-			ignoredAdviceRate.addCase(v.Traits.Has(withoutTheGroup) && !followedGroup)
+	followedGroup := func(v *Vote) bool { return v.Traits.Has(WasDecidedElsewhere) && isInForce(v) }
+	bypassRate := r.shareOfVotes((*Vote).CountsInRoleStats, func(v *Vote) bool {
+		if v.Traits.Has(WasDecidedElsewhere) {
+			return !followedGroup(v)
 		}
-	}
+		return v.Traits.Has(WasDecidedAlone) && v.Reason != role.AdviceGiven && v.Reason != role.AdviceAdopted
+	})
 
 	const baselineRate = 1.0 / 10 // expected in a group without problems
 	tooManySoloDecisions := func(soloDecisionRate Share) bool {
 		isAFifthOfDecisions := 5*soloDecisionRate.Part >= soloDecisionRate.Whole
 		isSignificant := hasThreeMatches(soloDecisionRate) && soloDecisionRate.exceeds(baselineRate)
-		// Ignoring advice is tested against a lower baseline, so fewer such decisions suffice.
-		isSignificant = isSignificant || bypassRateTest(ignoredAdviceRate)
+		// Bypassing the users is tested against a lower baseline, so fewer such decisions suffice.
+		isSignificant = isSignificant || bypassRateTest(bypassRate)
 		return isAFifthOfDecisions && isSignificant
 	}
 
@@ -201,7 +203,7 @@ func (r PeriodData) decidedAloneCautions() []Caution {
 		warnIf: tooManySoloDecisions,
 	})
 	for i := range cautions {
-		cautions[i].FollowedGroup = ignoredAdviceRate.Part == 0
+		cautions[i].FollowedGroup = r.shareOfVotes((*Vote).CountsInRoleStats, followedGroup).Part == cautions[i].Share.Part
 	}
 	return cautions
 }
