@@ -79,7 +79,19 @@ var participantCodec = objectCodec[Participant]{
 		idField("id", func(p *Participant) *string { return &p.ID }).asRequired(),
 		constituencyField("constituency", func(p *Participant) *Constituency { return &p.Constituency }),
 		textField("name", func(p *Participant) *string { return &p.Name }),
-		boolField("employed_by_department", false, func(p *Participant) *bool { return &p.EmployedByDepartment }),
+		{
+			key: "employed_by_department",
+			read: func(r *reader, n *node, into *Participant) {
+				into.EmployedByDepartment = readBool(r, n)
+				into.NotEmployed = !into.EmployedByDepartment
+			},
+			write: func(from *Participant) *node {
+				if !from.EmployedByDepartment && !from.NotEmployed {
+					return nil
+				}
+				return newBoolNode(from.EmployedByDepartment)
+			},
+		},
 		codesField("appointed", offices, readOffice, func(p *Participant) *[]Office { return &p.Appointed }),
 		enumField("body", organisationTypes, "", func(p *Participant) *Body { return &p.Body }),
 		codesField("speaks_for", nil, readConstituency, func(p *Participant) *[]Constituency { return &p.SpeaksFor }),

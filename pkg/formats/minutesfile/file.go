@@ -220,6 +220,9 @@ type Participant struct {
 	// Name is the real name. It is stored only in the key store, never in events or logs.
 	Name                 string `json:"name,omitempty"`
 	EmployedByDepartment bool   `json:"employed_by_department,omitempty"`
+	// NotEmployed is true if the file says "employed_by_department: false". Without the key, an import keeps what the
+	// record has.
+	NotEmployed bool `json:"-"`
 	// Appointed lists the offices that the participant held in the session, such as chair or secretary.
 	Appointed []Office `json:"appointed,omitempty"`
 	// Body is the organisation type, such as "association", if the participant is an organisation. It is empty for a

@@ -130,7 +130,7 @@ items:
 	long := strings.NewReplacer(
 		"{method: majority}}", "{method: majority, threshold: majority, base: cast, tie: status_quo}, ratification: none, secret: false}",
 		"standing: binding_vote", "standing: binding_vote, weight: 1, present: true, recused: false, cast: false",
-		"{id: u1}", "{id: u1, employed_by_department: false, appointed: []}",
+		"{id: u1}", "{id: u1, guest: false, appointed: []}",
 		"id: d1", "id: d1\n      claimed_consensus: false\n      acts: []",
 	).Replace(short)
 

@@ -398,6 +398,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 	f.clearNonParticipants()
 	if !forImportDiff {
 		f.dropBrokenLinks()
+		f.stateEmployment()
 	}
 
 	return f

@@ -1,6 +1,7 @@
 package minutesfile_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -100,4 +101,43 @@ func TestFileWithoutSidesCorrectsNoSide(t *testing.T) {
 		file.Participants[i].Constituency = ""
 	}
 	checkNoSteps(t, "a file without sides", file, record.recorded())
+}
+
+func TestEmploymentChangesOnlyIfAFileStatesIt(t *testing.T) {
+	t.Parallel()
+
+	record := typicalSession(t)
+	exported, _ := writeAndParse(t, record.snapshot().File(decrypt))
+	person := exported.Participants[0]
+	if person.Constituency == "" || !person.NotEmployed {
+		t.Fatalf("the export has %+v, want a side and the statement that she is not employed", person)
+	}
+
+	for name, test := range map[string]struct {
+		inFile minutesfile.Participant
+		want   []string
+	}{
+		"the same side": {inFile: minutesfile.Participant{Constituency: person.Constituency}},
+		"another side":  {minutesfile.Participant{Constituency: "volunteer"}, []string{"volunteer true"}},
+		"not employed":  {minutesfile.Participant{NotEmployed: true}, []string{string(person.Constituency) + " false"}},
+	} {
+		recorded := record.recorded()
+		member := recorded.Members[person.ID]
+		member.EmployedByDepartment = true
+		recorded.Session, recorded.Members[person.ID] = nil, member
+
+		test.inFile.ID = person.ID
+		exported.Participants[0] = test.inFile
+		file, _ := writeAndParse(t, exported)
+
+		var got []string
+		for _, step := range minutesfile.Steps(file, recorded, idsAsPseudonyms(file)) {
+			if side := step.Command.GetDeclareCapacity(); side != nil {
+				got = append(got, fmt.Sprint(side.Constituency, " ", side.EmployedByDepartment))
+			}
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s: declared sides (-want +got):\n%s", name, diff)
+		}
+	}
 }

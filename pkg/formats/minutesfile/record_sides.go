@@ -15,8 +15,8 @@ func (m Member) hasSideOf(participant Participant) bool {
 	return m.matches(participant)
 }
 
-// keepOmittedSides gives each person whose side the file does not state the one that the record has for that meeting, or
-// else today's. An import would otherwise erase it.
+// keepOmittedSides gives each person whose side or employment the file does not state the one that the record has for
+// that meeting, or else today's. An import would otherwise erase it.
 func keepOmittedSides(f *File, recorded *Recorded) {
 	attendees := map[string]Participant{}
 	if recorded.Session != nil {
@@ -32,11 +32,21 @@ func keepOmittedSides(f *File, recorded *Recorded) {
 		}
 
 		if statesNothing := person.sameAffiliation(Participant{}); statesNothing {
-			person.EmployedByDepartment, person.Body, person.SpeaksFor = known.EmployedByDepartment, known.Body, known.SpeaksFor
+			person.Body, person.SpeaksFor = known.Body, known.SpeaksFor
 		}
 		if person.Body == known.Body {
 			person.Constituency = cmp.Or(person.Constituency, known.Constituency)
+			person.EmployedByDepartment = person.EmployedByDepartment || known.EmployedByDepartment && !person.NotEmployed
 		}
+		person.NotEmployed = false // the record does not say how a file stated the fact
+	}
+}
+
+// stateEmployment completes each side of an export, so that a server which imports it does not keep the employment of an
+// earlier meeting.
+func (f *File) stateEmployment() {
+	for i, person := range f.Participants {
+		f.Participants[i].NotEmployed = person.Constituency != "" && !person.EmployedByDepartment
 	}
 }
 

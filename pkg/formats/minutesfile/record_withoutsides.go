@@ -36,7 +36,7 @@ func (h *HeadCount) total() *HeadCount {
 }
 
 func (p *Participant) removeSide() {
-	p.Constituency, p.EmployedByDepartment, p.SpeaksFor = "", false, nil
+	p.Constituency, p.EmployedByDepartment, p.NotEmployed, p.SpeaksFor = "", false, false, nil
 	if p.Body != "" { // the kind of an organisation tells its side
 		p.Body = "other"
 	}
