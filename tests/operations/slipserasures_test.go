@@ -79,6 +79,7 @@ var notDrawn = map[string]string{
 	"link":                    "no query of the API shows a letter's link",
 	"passkey":                 "passkeys need a host name, and the machines have only addresses",
 	"workspace":               "the tests of erased departments try it",
+	"last-day":                "it ends no access yet, and the tests of accountdb try it",
 	"login":                   "it needs the department's login provider",
 }
 

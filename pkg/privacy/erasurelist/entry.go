@@ -36,6 +36,7 @@ const (
 	Request       Kind = "request"      // id of a request for erasure; see Entry.Plan
 	SignIn        Kind = "sign-in"      // device, account
 	Right         Kind = "right"        // account, workspace, initiative; see Entry.Grant
+	LastDay       Kind = "last-day"     // account, workspace; see Entry.Grant
 	Invitation    Kind = "invitation"   // id
 	Token         Kind = "token"        // id
 	Passkey       Kind = "passkey"      // account, id
@@ -60,7 +61,7 @@ const (
 // IDCounts has the number of IDs of each kind.
 var IDCounts = map[Kind]int{
 	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2, AnswerLink: 3, Departure: 3, Removal: 3,
-	Request: 1, SignIn: 2, Right: 3, Invitation: 1, Token: 1, Passkey: 2, Card: 2, RecoveryWords: 2, Login: 2,
+	Request: 1, SignIn: 2, Right: 3, LastDay: 2, Invitation: 1, Token: 1, Passkey: 2, Card: 2, RecoveryWords: 2, Login: 2,
 	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1, Answers: 2, Workspace: 1,
 }
 
@@ -89,7 +90,8 @@ type Entry struct {
 	Sequence uint64 `json:"seq,omitempty"`
 	// Undone says that the subject was given again, or that a request has ended.
 	Undone bool `json:"undone,omitempty"`
-	// Grant is the most that a Right may be. It also holds if the entry is Undone.
+	// Grant is the most that a Right may be. It also holds if the entry is Undone. For a LastDay it is the latest
+	// end of the right, in Unix seconds.
 	Grant int  `json:"grant,omitempty"`
 	Plan  Plan `json:"plan,omitzero"`
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"time"
 
 	"tavolo/pkg/privacy/erasurelist"
 	"tavolo/pkg/storage/sqlq"
@@ -101,7 +102,11 @@ func withdrawalSchema() string {
 
 	const right = "ROW.account, ROW.workspace, ROW.initiative"
 	oldRight, newRight := ofRow("OLD", right), ofRow("NEW", right)
+	lastDay := note(erasurelist.LastDay, "NEW.account, NEW.workspace", "NEW.ends = 0", "NEW.ends")
 	return schema +
+		trigger("right_term", "insert", "NEW.ends > 0", lastDay) +
+		trigger("right_term", "update", "NEW.ends <> OLD.ends", lastDay) +
+		trigger("right_term", "delete", "OLD.ends > 0", note(erasurelist.LastDay, "OLD.account, OLD.workspace", "1", "0")) +
 		trigger("membership", "insert", "TRUE", note(erasurelist.Right, newRight, "NEW.may > 0", "NEW.may")) +
 		trigger("membership", "update", "NEW.may <> OLD.may", note(erasurelist.Right, newRight, "NEW.may > OLD.may", "NEW.may")) +
 		trigger("membership", "delete", "TRUE", note(erasurelist.Right, oldRight, "0", fmt.Sprint(erasurelist.NoMembership))) +
@@ -144,6 +149,12 @@ func (db *DB) RepeatWithdrawals(ctx context.Context) error {
 		for _, entry := range db.Erased.Latest(erasurelist.Right) {
 			if err := tx.limitRight(entry); err != nil {
 				return fmt.Errorf("repeat revocation of a right: %w", err)
+			}
+		}
+
+		for _, entry := range db.Erased.Latest(erasurelist.LastDay) {
+			if err := tx.limitTerm(entry); err != nil {
+				return fmt.Errorf("repeat the last day of a right: %w", err)
 			}
 		}
 		return nil
@@ -197,4 +208,17 @@ func (c Conn) limitRight(entry erasurelist.Entry) error {
 	}
 	member.Grant = apiv1.Grant(entry.Grant)
 	return c.SaveMembership(member)
+}
+
+// limitTerm brings the end of a right forward, unless the right was given after the entry.
+func (c Conn) limitTerm(entry erasurelist.Entry) error {
+	if entry.Undone {
+		return nil
+	}
+
+	return c.Exec(`INSERT INTO right_term (account, workspace, initiative, ends, used)
+		SELECT account, workspace, initiative, ?3, '' FROM membership
+		WHERE account = ?1 AND workspace = ?2 AND initiative = '' AND may > 0 AND created <= ?4
+		ON CONFLICT DO UPDATE SET ends = excluded.ends WHERE ends = 0 OR ends > excluded.ends`,
+		entry.IDs[0], entry.IDs[1], entry.Grant, time.UnixMicro(entry.At).Unix())
 }

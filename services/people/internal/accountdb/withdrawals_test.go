@@ -12,6 +12,8 @@ import (
 const withdrawableRows = `
 INSERT INTO account VALUES ('a', x'', 1, 1);
 INSERT INTO membership VALUES ('a', 'w', 'g', 'p', 3, NULL, 1);
+INSERT INTO membership VALUES ('a', 'limited', '', '', 3, NULL, 1), ('a', 'unlimited', '', '', 3, NULL, 1);
+INSERT INTO right_term VALUES ('a', 'limited', '', 200, '');
 INSERT INTO device VALUES ('d', x'01', '', 0, 'a', unixepoch(), unixepoch());
 INSERT INTO device_person VALUES ('d', 'a');
 INSERT INTO passkey VALUES (x'01', 'a', x'', '', 1, 1);
@@ -74,6 +76,16 @@ func TestWithdrawalsOutlastARestore(t *testing.T) {
 		"installation":  {erasurelist.Right, `UPDATE account SET administers = 0`, `NOT (SELECT administers FROM account)`},
 		"partly given again": {
 			erasurelist.Right, `UPDATE membership SET may = 0; UPDATE membership SET may = 2`, `(SELECT may FROM membership) = 2`,
+		},
+		"earlier last day": {erasurelist.LastDay, `UPDATE right_term SET ends = 100`, `(SELECT ends FROM right_term) = 100`},
+		"later last day":   {erasurelist.LastDay, `UPDATE right_term SET ends = 300`, `(SELECT ends FROM right_term) = 200`},
+		"first last day": {
+			erasurelist.LastDay, `INSERT INTO right_term VALUES ('a', 'unlimited', '', 100, '')`,
+			`(SELECT ends FROM right_term WHERE workspace = 'unlimited') = 100`,
+		},
+		"last day lifted": {
+			erasurelist.LastDay, `INSERT INTO right_term VALUES ('a', 'unlimited', '', 100, ''); DELETE FROM right_term`,
+			`(SELECT group_concat(ends) FROM right_term) = '200'`,
 		},
 		"given more": {
 			erasurelist.Right, `UPDATE membership SET may = 0; UPDATE membership SET may = 4`, `(SELECT may FROM membership) = 3`,
