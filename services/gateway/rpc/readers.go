@@ -3,7 +3,6 @@ package rpc
 import (
 	"context"
 	"slices"
-	"time"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/peoplecall"
@@ -17,17 +16,12 @@ import (
 func (api *API) getReaders(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.GetReadersRequest,
 ) (*apiv1.ReadersView, error) {
-	rights, err := bus.Call(ctx, api.Conn, peoplecall.ListRights, &apiv1.ListRightsRequest{Workspace: req.Workspace})
+	rights, err := bus.Call(ctx, api.Conn, peoplecall.ListReaders, &apiv1.ListRightsRequest{Workspace: req.Workspace})
 	if err != nil {
 		return nil, err
 	}
 
-	tokens, err := bus.Call(ctx, api.Conn, peoplecall.ListTokens, &apiv1.ListTokensRequest{Workspace: req.Workspace})
-	if err != nil {
-		return nil, err
-	}
-
-	view := nameReaders(append(rights.Rights, rightsOfPrograms(tokens.Tokens, api.Now())...), req.Initiative)
+	view := nameReaders(rights.Rights, req.Initiative)
 	me := reqCtx.ParticipantIn(access.Target(req))
 	if me == "" {
 		return view, nil
@@ -49,22 +43,6 @@ func (api *API) getReaders(
 		}
 	}
 	return view, nil
-}
-
-// programMark keeps a token's name from passing for a person's. The word is the same in all three languages.
-const programMark = " (software)"
-
-// rightsOfPrograms returns the valid tokens that facilitate, because they read all that a facilitator reads.
-func rightsOfPrograms(tokens []*apiv1.TokenView, now time.Time) (rights []*apiv1.RightView) {
-	for _, token := range tokens {
-		isValid := token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(now)
-		if isValid && token.Right == apiv1.TokenRight_TOKEN_RIGHT_FACILITATE {
-			rights = append(rights, &apiv1.RightView{
-				Account: token.Id, Name: token.Name + programMark, Initiative: token.Initiative, Grant: apiv1.Grant_GRANT_FACILITATE,
-			})
-		}
-	}
-	return rights
 }
 
 // nameReaders lists each account once, under its highest right. Namesakes both stay, because one could hide the other.

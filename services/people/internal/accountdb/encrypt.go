@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/privacy/vault"
 	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/placeholder"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/people/internal/keys"
 )
@@ -120,6 +121,17 @@ func (db *DB) DecryptName(account string, value []byte) string {
 	name, err := db.Decrypt(account, FieldName, value)
 	if err != nil {
 		db.Log.Error("people: failed to decrypt a name: accounts.db or the key file was changed", "account", account)
+	}
+	return name
+}
+
+// DecryptTokenName decrypts the name of a token. On failure it logs an error and returns the note of a lost text, so
+// that the token is still listed and can be withdrawn.
+func (db *DB) DecryptTokenName(token string, value []byte) string {
+	name, err := db.Decrypt(token, FieldTokenName, value)
+	if err != nil {
+		db.Log.Error("people: failed to decrypt the name of a token: accounts.db or the key file was changed", "token", token)
+		return placeholder.Lost
 	}
 	return name
 }

@@ -7,7 +7,6 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/people/internal/accountdb"
 )
 
 // program is the holder of a token, as the access log names it.
@@ -38,9 +37,9 @@ func (l accessLog) programs(ctx context.Context, workspace string, right apiv1.T
 			p.creator = l.db.DecryptName(giver, encryptedCreator)
 		}
 
-		p.name, err = l.db.Decrypt(p.token, accountdb.FieldTokenName, encryptedName)
+		p.name = l.db.DecryptTokenName(p.token, encryptedName)
 		programs = append(programs, p)
-		return err
+		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("list the programs of the access log: %w", err)

@@ -35,6 +35,7 @@ func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
 		bus.Handle(peoplecall.AnswerHandover, Handovers{db}.answer),
 
 		bus.Handle(peoplecall.ListRights, elevated.list),
+		bus.Handle(peoplecall.ListReaders, elevated.listReaders),
 		bus.Handle(peoplecall.WithdrawRight, elevated.revoke),
 		bus.Handle(peoplecall.RenewRight, elevated.renew),
 		bus.Handle(peoplecall.RecordRightUse, elevated.recordUse),
@@ -51,12 +52,39 @@ func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
 // elevatedPermissions is the request handler for reviewing workspace-wide permissions and facilitators' permissions.
 type elevatedPermissions struct{ db *accountdb.DB }
 
-// list returns everyone with a workspace-wide permission, and the facilitators of the workspace's groups. The API calls
-// these permissions "rights". Everywhere marks an administrator of all workspaces. list first revokes expired
-// permissions.
 func (r elevatedPermissions) list(
 	ctx context.Context, req *apiv1.ListRightsRequest,
 ) (*apiv1.ListRightsResponse, error) {
+	rights, err := r.rightsOfPeople(ctx, req.Workspace)
+	if err != nil {
+		return nil, err
+	}
+
+	leftBehind, err := r.leftBehind(ctx, req.Workspace)
+	if err != nil {
+		return nil, err
+	}
+
+	ended, err := r.db.Read(ctx).EndedEvaluations(req.Workspace)
+	return &apiv1.ListRightsResponse{Rights: rights, EndedEvaluations: ended, LeftBehind: leftBehind}, err
+}
+
+// listReaders serves members' pages, so it reads nothing that has ended.
+func (r elevatedPermissions) listReaders(
+	ctx context.Context, req *apiv1.ListRightsRequest,
+) (*apiv1.ListRightsResponse, error) {
+	people, err := r.rightsOfPeople(ctx, req.Workspace)
+	if err != nil {
+		return nil, err
+	}
+
+	programs, err := apiTokens(r).facilitators(ctx, req.Workspace)
+	return &apiv1.ListRightsResponse{Rights: append(people, programs...)}, err
+}
+
+// rightsOfPeople returns everyone with a workspace-wide permission, and the facilitators of the workspace's groups.
+// Everywhere marks an administrator of all workspaces. It first revokes expired permissions.
+func (r elevatedPermissions) rightsOfPeople(ctx context.Context, workspace string) ([]*apiv1.RightView, error) {
 	if err := RevokeExpiredGrants(ctx, r.db); err != nil {
 		return nil, err
 	}
@@ -72,25 +100,14 @@ func (r elevatedPermissions) list(
 		) AS held JOIN account ON id = held.account
 		LEFT JOIN right_term AS t ON t.account = id AND t.workspace = ?1 AND t.initiative = held.initiative
 		ORDER BY held.initiative, held.may DESC, id`,
-		req.Workspace, apiv1.Grant_GRANT_ADMINISTER, apiv1.Grant_GRANT_FACILITATE)
-	views, err := sqlq.Messages(query, func(row *sql.Rows, view *apiv1.RightView) error {
+		workspace, apiv1.Grant_GRANT_ADMINISTER, apiv1.Grant_GRANT_FACILITATE)
+	return sqlq.Messages(query, func(row *sql.Rows, view *apiv1.RightView) error {
 		var encryptedName []byte
 		err := row.Scan(&view.Account, &encryptedName, &view.Initiative, &view.Grant, &view.Everywhere,
 			sqlq.Time(&view.EndsAt), &view.UsedOn)
 		view.Name = r.db.DecryptName(view.Account, encryptedName)
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
-
-	leftBehind, err := r.leftBehind(ctx, req.Workspace)
-	if err != nil {
-		return nil, err
-	}
-
-	ended, err := r.db.Read(ctx).EndedEvaluations(req.Workspace)
-	return &apiv1.ListRightsResponse{Rights: views, EndedEvaluations: ended, LeftBehind: leftBehind}, err
 }
 
 // revoke revokes a workspace-wide or facilitator permission at once. It is idempotent. The person is not blocked, and

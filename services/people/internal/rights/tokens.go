@@ -131,13 +131,28 @@ func (t apiTokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*api
 		var encryptedName []byte
 		err := row.Scan(&token.Id, &encryptedName, &token.Right, &token.Workspace, &token.Initiative,
 			sqlq.Time(&token.CreatedAt), sqlq.Time(&token.ExpiresAt), sqlq.Time(&token.UsedAt), sqlq.Time(&token.WithdrawnAt))
-		if err == nil {
-			token.Name, err = t.db.Decrypt(token.Id, accountdb.FieldTokenName, encryptedName)
-		}
+		token.Name = t.db.DecryptTokenName(token.Id, encryptedName)
 		return err
 	})
 
 	return &apiv1.ListTokensResponse{Tokens: views}, err
+}
+
+// programMark keeps a token's name from passing for a person's. The word is the same in all three languages.
+const programMark = " (software)"
+
+// facilitators returns the valid tokens that facilitate, because they read all that a facilitator reads.
+func (t apiTokens) facilitators(ctx context.Context, workspace string) ([]*apiv1.RightView, error) {
+	query := t.db.Read(ctx).Query(`SELECT id, name, initiative FROM token
+		WHERE workspace = ? AND may = ? AND withdrawn = 0 AND expires > ? ORDER BY id`,
+		workspace, apiv1.TokenRight_TOKEN_RIGHT_FACILITATE, t.db.Now().Unix())
+
+	return sqlq.Messages(query, func(row *sql.Rows, right *apiv1.RightView) error {
+		var encryptedName []byte
+		err := row.Scan(&right.Account, &encryptedName, &right.Initiative)
+		right.Name, right.Grant = t.db.DecryptTokenName(right.Account, encryptedName)+programMark, apiv1.Grant_GRANT_FACILITATE
+		return err
+	})
 }
 
 // withdraw keeps the time of the first revocation if a token is revoked again.
