@@ -98,8 +98,13 @@ func release(tx sqlq.Conn, table *peoplev1.CountTable) error {
 	return nil
 }
 
+// IsMalformed reports whether a table has no columns, or not one count for each cell.
+func IsMalformed(table *peoplev1.CountTable) bool {
+	return len(table.Columns) == 0 || len(table.Counts) != max(1, len(table.Rows))*len(table.Columns)
+}
+
 func withTotals(table *peoplev1.CountTable) (*disclosure.Table, error) {
-	if len(table.Columns) == 0 || len(table.Counts) != max(1, len(table.Rows))*len(table.Columns) {
+	if IsMalformed(table) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
 

@@ -315,6 +315,8 @@ func TestExports_OnlyOperatorAddsToTheList(t *testing.T) {
 	server.Post(publishedcounts.Path, seven, Anonymous...).WantCode("gateway/not-permitted")
 	server.Post(publishedcounts.Path, seven, server.SignIn("eva", Member(Read, "", ""))...).WantCode("gateway/not-permitted")
 	server.Post(publishedcounts.Path, "seven").WantCode("gateway/unreadable")
+	server.Post(publishedcounts.Path, `{"tables": [{"name": "votes"}]}`).WantCode("gateway/unreadable")
+	server.Post(publishedcounts.Path, `{"tables": [{"columns": ["for"], "counts": [7, 8]}]}`).WantCode("gateway/unreadable")
 	server.Post(publishedcounts.Path, seven).WantOK()
 	server.Post(publishedcounts.Path, strings.Replace(seven, "7", "8", 1)).WantCode("disclosure/difference")
 }

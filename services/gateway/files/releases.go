@@ -3,6 +3,7 @@ package files
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -52,7 +53,7 @@ func (fl *Files) serveRelease(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if protojson.Unmarshal(body, request) != nil {
+	if protojson.Unmarshal(body, request) != nil || slices.ContainsFunc(request.Tables, publishedcounts.IsMalformed) {
 		return decider.Refuse("gateway/unreadable")
 	}
 
