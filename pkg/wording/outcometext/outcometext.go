@@ -14,6 +14,7 @@ import (
 	"tavolo/pkg/readmodel/outcomesummary"
 	"tavolo/pkg/text/catalogue"
 	"tavolo/pkg/text/locale"
+	"tavolo/pkg/text/placeholder"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
@@ -110,7 +111,7 @@ func wordsOf(lang string, summary *feedv1.Summary, names Names, course func(outc
 	words := Words{Label: o.labelText(), Tone: tones[label]}
 	if label.IsAdopted() {
 		words.Whose, words.Course = o.whose(), join(o.passingOn(), course(o))
-		words.Reason, words.Result = o.Request.GetReason(), o.result()
+		words.Reason, words.Result = placeholder.Wording(lang, o.Request.GetReason()), o.result()
 	}
 	if o.Request != nil {
 		words.To = o.addressee()
@@ -229,15 +230,18 @@ func (o outcome) say(key string, pairs ...string) string {
 
 func (o outcome) day(at *timestamppb.Timestamp) string { return locale.Day(o.lang, at.AsTime()) }
 
+// body translates the note of an erased text, which a feed's entry has in its stable form.
+func (o outcome) body() string { return placeholder.Wording(o.lang, o.Request.GetBody()) }
+
 func (o outcome) labelText() string {
 	switch {
-	case o.label == decision.LabelPassedOn && o.Request.GetBody() != "":
-		return o.say("page/outcome-waits-for", "body", o.Request.Body)
+	case o.label == decision.LabelPassedOn && o.body() != "":
+		return o.say("page/outcome-waits-for", "body", o.body())
 	case o.label != decision.LabelWaiting:
 	case !o.Request.GetToOtherBody():
 		return o.say("page/outcome-waits-management")
-	case o.Request.Body != "":
-		return o.say("page/outcome-waits-for", "body", o.Request.Body)
+	case o.body() != "":
+		return o.say("page/outcome-waits-for", "body", o.body())
 	}
 	return Label(o.lang, o.label)
 }
@@ -247,7 +251,7 @@ func (o outcome) addressee() string {
 		return o.say("page/outcome-other-body")
 	}
 	if o.Request.GetToOtherBody() {
-		return cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
+		return cmp.Or(o.body(), o.say("page/outcome-other-body"))
 	}
 	return o.say("page/outcome-management")
 }
@@ -302,7 +306,7 @@ func (o outcome) passingOn() string {
 	if o.Request.GetPassedOnAt() == nil {
 		return ""
 	}
-	body := cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
+	body := cmp.Or(o.body(), o.say("page/outcome-other-body"))
 	return o.say("page/outcome-passed-on", "body", body, "day", o.day(o.Request.PassedOnAt))
 }
 
@@ -311,7 +315,7 @@ func (o outcome) writer() string { return cmp.Or(o.names.RecordedBy, o.say("page
 // An answer that the group writes down after the passing on is the other body's.
 func (o outcome) answerer() string {
 	if o.Request.GetPassedOnAt() != nil && o.Request.WrittenDown {
-		return cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
+		return cmp.Or(o.body(), o.say("page/outcome-other-body"))
 	}
 	return o.addressee()
 }

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/text/placeholder"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -77,6 +78,19 @@ func TestInListSaysOnceThatPartWasAccepted(t *testing.T) {
 		words := InList("en", &feedv1.Summary{Kind: "request", Label: label, Request: &feedv1.RequestSummary{Answer: "in_part"}})
 		if row := words.Label + ". " + words.Course; strings.Count(row, "in part") != 1 {
 			t.Errorf(`the row of a request that is %s reads %q, want "in part" once`, label, row)
+		}
+	}
+}
+
+func TestFeedTranslatesTheNotesOfErasedTexts(t *testing.T) {
+	for label, request := range map[string]*feedv1.RequestSummary{
+		"refused":   {Answer: "no", WrittenDown: true, Reason: placeholder.Erased},
+		"passed_on": {Body: placeholder.Erased, PassedOnAt: &timestamppb.Timestamp{}},
+	} {
+		summary := &feedv1.Summary{Kind: "request", Label: label, Request: request}
+		got := AsPublished("it", summary, Names{}).Label + " " + InFeed("it", summary)
+		if want := placeholder.Wording("it", placeholder.Erased); !strings.Contains(got, want) || strings.Contains(got, placeholder.Erased) {
+			t.Errorf("%s reads %q, want only %q for the erased text", label, got, want)
 		}
 	}
 }
