@@ -80,7 +80,7 @@ func describeToken(token *apiv1.TokenView) string {
 		"right", terminal.Sentence("token_right/"+permissionCode), "time", terminal.Minute(token.ExpiresAt.AsTime()))
 
 	if token.UsedAt != nil {
-		line += " " + terminal.Text("cli/token-last-used", "time", terminal.Minute(token.UsedAt.AsTime()))
+		line += " " + terminal.Text("cli/token-last-used", "time", italy.Day(token.UsedAt.AsTime()))
 	}
 	if token.WithdrawnAt != nil {
 		line += " " + terminal.Text("cli/token-withdrawn", "time", terminal.Minute(token.WithdrawnAt.AsTime()))
