@@ -45,7 +45,7 @@ test("A subscription from the form to its end", async (t) => {
   await settled(page);
   await page.getByRole("link", { name: "Chi segue le decisioni da fuori" }).click();
   await page.getByRole("heading", { level: 1, name: "Chi segue le decisioni" }).waitFor();
-  await page.getByText("Non c'è ancora nessuna iscrizione.").waitFor();
+  await page.getByText("Non gestisci ancora nessuna iscrizione.").waitFor();
   await page.getByRole("button", { name: "Crea l'iscrizione" }).click();
   const form = page.getByRole("form", { name: "Una nuova iscrizione" });
   assert.equal(await form.getByLabel("Tutto, anche ciò che verrà").count(), 0, "only who administers it all gives all of it");
