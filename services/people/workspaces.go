@@ -20,7 +20,7 @@ func DestroyWorkspaceKeys(ctx context.Context, dir, workspace string) error {
 }
 
 // EraseWorkspaceAccounts deletes the rights, invitations, tokens and citations of an erased department, and the accounts
-// that have no right elsewhere. It adds those accounts to list. No service may run on dir.
+// that belong to no other department. It adds those accounts to list. No service may run on dir.
 func EraseWorkspaceAccounts(ctx context.Context, dir, workspace string, list *erasurelist.Writer) error {
 	db, err := accountdb.OpenStopped(ctx, dir)
 	if err != nil {
