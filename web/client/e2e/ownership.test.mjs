@@ -12,7 +12,7 @@ let tavolo, browser, group, lead, ada;
 // The folds that show the decisions of the current item to a participant.
 const cards = ["more", "decisions"];
 // Each vote has an item of its own, because a page renders every decision of the current item at each change.
-const agenda = Array.from({ length: 8 }, (_, i) => `${initiative}:punto-${i + 1}`);
+const agenda = Array.from({ length: 9 }, (_, i) => `${initiative}:punto-${i + 1}`);
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser, { away: ["carla", "elena"] });
@@ -146,6 +146,26 @@ test("What was written down for somebody stands in their room, to confirm or to 
   await bruno.close();
 });
 
+test("A program's ballot is put down to no person, and an agreement to no vote", async () => {
+  const question = "Cambiare le sedie?", decision = await asked("sedie", question);
+  const expiresAt = new Date(now() + 3_600_000).toISOString();
+  const { secret } = await tavolo.call("AccountService/CreateToken", { workspace, initiative, name: "Registratore", right: "TOKEN_RIGHT_FACILITATE", expiresAt });
+  await fetch(`${tavolo.base}/tavolo.api.v1.DecisionService/CastBallots`, {
+    method: "POST",
+    headers: { "Content-Type": "application/json", Authorization: `Bearer ${secret}` },
+    body: JSON.stringify({ workspace, decision, ballots: [{ participant: group.of.ada, choice: "CHOICE_FOR" }] }),
+  });
+  await card(ada, question).getByText("Questo voto lo ha scritto per te chi facilita o un programma.").waitFor();
+  await closed(decision);
+  await card(ada, question).getByText("Chi facilita o un programma ha scritto per te: A favore.").waitFor();
+  await card(ada, question).getByText("Votazione chiusa").waitFor();
+
+  const wording = "Le scegliamo insieme.";
+  await call("RecordAgreement", { decision: `${group.session}:insieme`, item: group.item, wording: { clear: wording }, lastWord: "LAST_WORD_GROUP" });
+  await card(ada, wording).getByText("Approvata").waitFor();
+  assert.equal(await card(ada, wording).getByText("Votazione chiusa").count(), 0);
+});
+
 test("Whoever holds a proxy sees after a reload what they cast with it, until the vote is taken back", async () => {
   const question = "Invitare i vicini?", elena = { participant: group.of.elena, standing: "STANDING_BINDING_VOTE", weight: "1", proxy: { to: group.of.ada } };
   const decision = await asked("vicini", question, [{ participant: group.of.ada, standing: "STANDING_BINDING_VOTE", weight: "1", present: true }, elena]);
@@ -189,7 +209,11 @@ test("Whoever holds a proxy sees after a reload what they cast with it, until th
   await card(ada, third).getByText("Elena ti ha chiesto di votare al posto suo. Scegli tu.").waitFor();
   await vote(card(ada, third).locator(".ballot.for-another"), "A favore");
   await card(ada, third).getByText("Il voto di Elena è registrato: A favore.").waitFor();
+  await herself.locator(".own-hand").getByRole("button", { name: "Cambia il voto" }).waitFor();
+  assert.equal(await herself.locator(".stage").getByText("se sei presente, tocca «Sono qui»").count(), 0, "no such button is there");
   assert.deepEqual((await closed(whole)).ballots.map((b) => [b.participant, b.origin]), [[group.of.elena, "BALLOT_ORIGIN_PROXY"]]);
+  await card(herself, third).getByText("Chi ha la tua delega ha votato: A favore.").waitFor();
+  await herself.locator(".stage").getByText("se sei presente, tocca «Sono qui»").waitFor();
   await herself.close();
 });
 

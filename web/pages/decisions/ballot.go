@@ -182,7 +182,11 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 		titleKey, buttonKey = "page/proxy-ballot", "page/vote-for"
 	case ownBallot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED:
 		buttonKey = "page/confirm-vote"
-		form.Status += " " + people.Say("page/entered-for-you", "who", people.Name(ownBallot.EnteredBy))
+		recorder := people.Say("page/facilitator-or-program")
+		if ownBallot.EnteredBy != "" {
+			recorder = people.Name(ownBallot.EnteredBy)
+		}
+		form.Status += " " + people.Say("page/entered-for-you", "who", recorder)
 	case hasVoted(ownBallot):
 		buttonKey = "page/change-vote"
 	}

@@ -5,7 +5,7 @@ import { aboutChoice, isConsulted } from "../deciding/ballots";
 import { BallotStatus } from "../deciding/ballotstatus";
 import { Choices } from "../deciding/choices";
 import { cast, ownBallot, standingHere } from "../deciding/delivered";
-import type { Desk } from "../deciding/desk";
+import { type Desk, recorderOf } from "../deciding/desk";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import { ownElectors, useOwn } from "../deciding/voting";
 import type { GetOwnBallotsResponseJson } from "../gen/tavolo/api/v1/record_pb";
@@ -62,8 +62,7 @@ function Slip({ desk, e, now, ballots }: SlipProps) {
   };
   const why = whyWaiting(unsent),
     entered = !proxy && origin === "BALLOT_ORIGIN_ENTERED";
-  const enteredBy = own?.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates");
-  const enteredNote = entered && t("web/entered-for-you", { who: enteredBy });
+  const enteredNote = entered && t("web/entered-for-you", { who: recorderOf(desk, own) });
   useSpoken(enteredNote); // also while the choices are open, and hide it
   const status = selection
     ? `${t(unsent ? "web/chosen-waits" : "web/chosen-is", { what: said(d, selection) })}${why ? ` ${t(why)}` : ""}`

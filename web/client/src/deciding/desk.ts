@@ -94,6 +94,6 @@ export function castBy(mine: string, electors: ElectorJson[]): ElectorJson[] {
 export const votesAgain = (all: DecisionViewJson[], cancelled: string, mine: string | undefined): DecisionViewJson | undefined =>
   all.find((d) => d.repeats === cancelled && d.phase === "DECISION_PHASE_OPEN" && !d.stopped && mine !== undefined && castBy(mine, d.electors ?? []).length > 0);
 
-// recorderOf names the person who recorded a proxy. Older records do not contain that name.
-export const recorderOf = (desk: Desk, proxy: ProxyJson | undefined): string =>
-  proxy?.enteredBy ? named(desk.all, proxy.enteredBy) : t("web/whoever-facilitates");
+// recorderOf names who entered a ballot or a proxy. A program has no pseudonym, nor has a facilitator who is no member.
+export const recorderOf = (desk: Desk, entry: { enteredBy?: string | undefined } | undefined): string =>
+  entry?.enteredBy ? named(desk.all, entry.enteredBy) : t("web/facilitator-or-program");

@@ -77,7 +77,7 @@ function DecisionCard({ workspace, view, told }: Omit<Props, "item"> & { told: D
   return (
     <section class="decided" aria-labelledby={`d-${desk.id}`}>
       <p class="kind">
-        {t("web/decision")} <Phase phase={desk.d.phase} />
+        {t("web/decision")} {!desk.d.summary?.way && <Phase phase={desk.d.phase} />}
       </p>
       <h4 id={`d-${desk.id}`}>
         <A href={address.decision(workspace, desk.id)}>{asks(desk.d)}</A>

@@ -5,12 +5,11 @@ import { ask, useAsked } from "../api";
 import type { OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { me } from "../me";
-import { named } from "../parts/people";
 import { OwnReaders } from "../parts/ownreaders";
-import { t } from "../words";
+import { type Key, t } from "../words";
 import { choiceName } from "./choicename";
 import { Claim, WrongBallot } from "./claim";
-import { type Desk, of } from "./desk";
+import { type Desk, of, recorderOf } from "./desk";
 import { Own } from "./dispute";
 import { choicesOf } from "./voting";
 
@@ -47,12 +46,17 @@ export function OwnVote({ desk, room = false }: { desk: Desk; room?: boolean }) 
   );
 }
 
+const castByOthers: Record<string, Key> = {
+  BALLOT_ORIGIN_ENTERED: "web/own-vote-entered",
+  BALLOT_ORIGIN_PROXY: "web/own-vote-proxy",
+};
+
 function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
   const [open, show] = useState(false),
     doing = useDoing(),
     id = `wrong-${desk.id.split(":").at(-1)}`,
     choice = choiceName(desk, String(counted.choice));
-  const enteredBy = counted.origin === "BALLOT_ORIGIN_ENTERED" ? named(desk.all, counted.enteredBy) : "";
+  const sentence = castByOthers[counted.origin ?? ""] ?? "web/own-vote";
   const claim = (really: ReturnType<typeof choicesOf>[number]) =>
     void doing.tell("DecisionService/ContestMinutes", {
       ...of(desk),
@@ -62,9 +66,11 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
   return (
     <>
       <p>
-        {!me.value?.shared && t(enteredBy ? "web/own-vote-entered" : "web/own-vote", { choice, who: enteredBy })}{" "}
+        {!me.value?.shared && t(sentence, { choice, who: recorderOf(desk, counted) })}{" "}
         <Act look="small" expanded={open} controls={id} onClick={() => show(!open)}>
-          {t(me.value?.shared ? "web/own-vote-unseen" : "web/own-vote-wrong")}
+          {t(
+            me.value?.shared || counted.origin === "BALLOT_ORIGIN_PROXY" ? "web/own-vote-unseen" : "web/own-vote-wrong",
+          )}
         </Act>
       </p>
       <fieldset id={id} hidden={!open}>

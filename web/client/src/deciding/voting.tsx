@@ -95,7 +95,7 @@ export function Ballot({ desk, e, ballots, done: leave }: BallotProps) {
   const objection = standing(desk.d).some((o) => o.by === who);
   // Somebody else wrote it down: whoever it belongs to says whether it is right, with one tap.
   const entered = !consulted && !proxy && stands.is === "sent" && stands.origin === "BALLOT_ORIGIN_ENTERED";
-  const enteredNote = entered && t("web/entered-for-you", { who: stands.enteredBy ? named(desk.all, stands.enteredBy) : t("web/whoever-facilitates") });
+  const enteredNote = entered && t("web/entered-for-you", { who: recorderOf(desk, stands) });
   useSpoken(enteredNote); // also while the choices are open, and hide it
   const noRoom = whyWaiting(stands.unsent);
   const chosen = { choice: stands.is === "none" ? "" : choiceName(desk, stands.choice, consulted), who: named(desk.all, who) };

@@ -64,6 +64,7 @@ function speaksNow(here: Here, vote: Vote | undefined): string {
     next.length > 0 && !hands.includes(mine) ? ` ${t("web/line-next", { who: next.join(t("web/line-then")) })}` : "";
   if (!vote?.owes && here.present && speaking)
     return `${t("web/room-speaks", { who: named(here.all, speaking) })}.${then}`;
+  if (vote && !here.present) return ""; // the main button votes, so there is none to take a seat with
   const hint = hintOf(here, outbox().unsent.value);
   return hint ? `${t("web/hint-now")} ${t(hint)}` : current(here.view) ? then.trim() : t("web/room-no-current");
 }

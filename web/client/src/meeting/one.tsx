@@ -139,11 +139,11 @@ function VoteOne({ here, vote, open }: Props & { vote: Vote }) {
     if (isOutdated) hush();
   }, [isOutdated]);
 
-  // A shared device must not show the choice to the next person, and an entered ballot has a notice of its own.
+  // A shared device must not show the choice to the next person.
+  const isCastByOther =
+    stands.origin === "BALLOT_ORIGIN_ENTERED" || (stands.origin === "BALLOT_ORIGIN_PROXY" && who === here.mine);
   const choice =
-    stands.is !== "sent" || me.value?.shared || stands.origin === "BALLOT_ORIGIN_ENTERED"
-      ? ""
-      : choiceName(desk, stands.choice, advises);
+    stands.is !== "sent" || me.value?.shared || isCastByOther ? "" : choiceName(desk, stands.choice, advises);
   return (
     <Button class="one" look={owes ? "main" : "plain"} onClick={open}>
       {owes

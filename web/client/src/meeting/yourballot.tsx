@@ -5,12 +5,11 @@ import type { Given } from "../deciding/ballots";
 import { onSlips } from "../deciding/box";
 import { choiceName } from "../deciding/choicename";
 import { cast, ownBallot, standingHere } from "../deciding/delivered";
-import { type Desk, deskOf, followsRoom } from "../deciding/desk";
+import { type Desk, deskOf, followsRoom, recorderOf } from "../deciding/desk";
 import { useOwn, whoLeads } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
 import { Button } from "../parts/form";
-import { named } from "../parts/people";
 import { Readers } from "../parts/readers";
 import { Spoken, useSpoken } from "../parts/voice";
 import { type Key, t } from "../words";
@@ -72,9 +71,7 @@ function Entered({ desk, own }: { desk: Desk; own: OwnBallotJson }) {
   const confirm = () => cast(desk, { participant: own.participant ?? "" }, chosen);
 
   const choice = own.selection ? said(desk.d, own.selection) : choiceName(desk, own.choice as Given);
-  const note = t("web/entered-for-you", {
-    who: own.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates"),
-  });
+  const note = t("web/entered-for-you", { who: recorderOf(desk, own) });
   useSpoken(me.value?.shared ? note : `${note} ${choice}`);
   return (
     <div class="notice">
