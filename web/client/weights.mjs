@@ -15,7 +15,7 @@ const budgets = {
   following: 60.2,
   home: 71.8,
   settings: 63.8,
-  me: 71.8,
+  me: 71.9,
   nowhere: 54.3,
   past: 95,
   projector: 67.2,

@@ -113,6 +113,11 @@ test("Withdrawing a consent updates every open screen at once", async () => {
   me.setDefaultTimeout(60_000);
   await me.getByRole("group", { name: "il tuo nome nel verbale" }).getByLabel("No, non voglio").check();
   await press(me, "Avanti");
+  await me.getByRole("group", { name: "Vuoi le tue parole" }).waitFor();
+  await press(me, "Annulla");
+  await me.getByText("Senza il mio nome. Sulle mie parole non ho ancora risposto").waitFor();
+  await me.getByRole("link", { name: /^Cambia ?: Nome nel verbale/ }).click();
+  await press(me, "Avanti");
   await me.getByRole("group", { name: "Vuoi le tue parole" }).getByLabel("No, non voglio").check();
   await press(me, "Salva");
   await said(ada, n).getByText("Parole non riportate.").waitFor();

@@ -117,9 +117,10 @@ func consentQuestion(code, label, legend, mainConsent string, choices ...choice)
 	return question{code: code, label: label, legend: legend, choices: choices, answer: answer, source: source}
 }
 
+// describes does not take a missing answer for a no, because only a no keeps the notes about a person out of the minutes.
 func (c choice) describes(member *apiv1.ParticipantView) bool {
 	for code, given := range c.consents {
-		if access.HasConsent(member.Consents, code, true) != given {
+		if !access.HasConsent(member.Consents, code, given) {
 			return false
 		}
 	}

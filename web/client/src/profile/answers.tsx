@@ -86,8 +86,13 @@ function sideText({ constituency: side, employedByDepartment }: ParticipantViewJ
 }
 
 function minutesText(member: ParticipantViewJson): string {
+  const name = gives(member, nameInMinutes);
+  // Only a no keeps the notes about a person out of the minutes.
+  const hasAnsweredOnWords = member.consents?.some((c) => c.consent === wordsInMinutes && !c.unasked);
+  if (!hasAnsweredOnWords) return t(name ? "web/answer-name-words-open" : "web/answer-no-name-words-open");
+
   const words = gives(member, wordsInMinutes);
-  if (gives(member, nameInMinutes)) return t(words ? "web/answer-name-and-words" : "web/answer-name-only");
+  if (name) return t(words ? "web/answer-name-and-words" : "web/answer-name-only");
   return t(words ? "web/answer-words-only" : "web/answer-neither");
 }
 
