@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -88,6 +89,7 @@ func (b builder) leavingOutParagraph() doc.Row {
 	advice, helpers := "page/wrong-ask-administrator", readers.GetAdministrators()
 	if b.current().GetSession().GetApproval().GetApprovedAt() == nil && !b.groupHasEnded() {
 		advice, helpers = "page/wrong-ask-writer", slices.Concat(readers.GetFacilitators(), helpers)
+		helpers = slices.DeleteFunc(helpers, isProgram)
 	}
 
 	row := doc.Row{Title: b.Say("page/wrong-about-me"), Lines: []string{b.Say(advice)}}
@@ -96,6 +98,9 @@ func (b builder) leavingOutParagraph() doc.Row {
 	}
 	return row
 }
+
+// isProgram recognises the mark that GetReaders puts after the name of a token.
+func isProgram(reader string) bool { return strings.HasSuffix(reader, " (software)") }
 
 // mayKeepMoreOut is false for a member who has refused both her name and her words.
 func (b builder) mayKeepMoreOut() bool {
