@@ -59,6 +59,14 @@ func describeFacts(loc doc.Locale, entry *apiv1.OfOneEntry) []string {
 		if event.Constituency == "" {
 			name = loc.Say("page/own-data-side", "side", loc.Say("page/own-side-unsaid"))
 		}
+	case *eventv1.VotingOpened, *eventv1.VoteBegun: // these and VotingClosed also record outcomes without a vote
+		name = loc.Say("page/own-data-decision-begun")
+	case *eventv1.VotingClosed:
+		name = loc.Say("page/own-data-decision-ended")
+	case *eventv1.ProxyGiven:
+		if elector := event.Elector; elector.GetParticipant() == "" && elector.GetProxy().GetTo() != "" {
+			name = loc.Say("page/own-data-proxy-received")
+		}
 	}
 	return appendDetails(loc, []string{name}, facts)
 }

@@ -138,10 +138,11 @@ func (d Data) HTML(w io.Writer, lang string) error {
 		sections = append(sections, drafts)
 	}
 
-	made := loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt))
+	omissions := "page/own-data-secrets" // docs/rules/secret.md keeps them off the device
 	if d.Account.GetAdmitted() != nil {
-		made += " " + loc.Say("page/own-data-withheld")
+		omissions = "page/own-data-withheld"
 	}
+	made := loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt)) + " " + loc.Say(omissions)
 
 	return ownDataPage.Execute(w, map[string]any{
 		"Lang": lang, "Title": loc.Say("page/own-data"), "Made": made,

@@ -144,12 +144,21 @@ func (s stream) personalEntries(
 ) (entries []personalEntry, err error) {
 	ownKeyIDs := aggregate.TextKeyIDs(participant, s.commits)
 	for i, commit := range s.commits {
+		if err := agg.Apply(s.seqs[i], commit); err != nil {
+			return nil, err
+		}
+
 		for _, event := range commit.Events {
 			// texts are the encrypted texts that
 			// the participant may see. involved is false if the event does not concern the participant.
 			redactedEvent, texts, involved := aggregate.PersonalEvent(participant, commit, event, ownKeyIDs, isOtherMember)
 			if !involved {
 				continue
+			}
+
+			if ballot, ok := redactedEvent.(*eventv1.BallotCast); ok && ballot.Participant == participant {
+				// The event does not store who cast the ballot, which follows from the commit's actor.
+				ballot.Origin = cmp.Or(ballot.Origin, agg.Decision.Ballots[participant].Origin)
 			}
 
 			encoded, err := protojson.Marshal(redactedEvent)
@@ -164,10 +173,6 @@ func (s stream) personalEntries(
 				OfOneEntry: entry, seq: s.seqs[i], agg: agg,
 				texts: texts, answers: event.GetAnswersSubmitted().GetAnswers(), selection: selectionIn(redactedEvent),
 			})
-		}
-
-		if err := agg.Apply(s.seqs[i], commit); err != nil {
-			return nil, err
 		}
 	}
 
