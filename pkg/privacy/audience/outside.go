@@ -13,8 +13,19 @@ import (
 // mask fills the bytes of a name in a passage. It occurs in no text, because it is not valid in UTF-8.
 const mask = "\xff"
 
-// webAddress also finds an address that was typed without its scheme, such as "meet.example.org/abc".
-var webAddress = regexp.MustCompile(`(?i)https?://|\bwww\.|\w\w\.([a-z]{2,3}|[\w-]+\.[a-z]+)/\w`)
+// signOfAccess finds what lets a stranger into a call. Its numbers are unlike a house number beside a postal code.
+var signOfAccess = regexp.MustCompile(`(?i)` + strings.Join([]string{
+	`https?://|\bwww\.|\w\w\.([a-z]{2,3}|[\w-]+\.[a-z]+)/\w|\w\w\.(com|eu|io|it|net|org|si|us)\b`, // a web address
+	`\b(codice|code|id|parola d\S+ordine|pass|passcode|password|psw|pwd?)\b|\bpin\W*\d{3}`,        // a label
+	`\d{6}|\d\d[ .-]\d{3,4}[ .-]\d{2,4}\b|\b(tel|telefono|cell|phone)\W*\d`,                       // a number to dial
+	`\b(jitsi|meet|skype|teams|webex|zoom)\b.*\b(\d{4}|[a-z]{3}-[a-z]{4}-[a-z]{3})\b`,             // a service and a code
+}, "|"))
+
+var postalCodeLabel = regexp.MustCompile(`(?i)codice (di avviamento )?postale|(post|postal|zip) code`)
+
+func givesAccess(place string) bool {
+	return signOfAccess.MatchString(postalCodeLabel.ReplaceAllString(place, ""))
+}
 
 // Source says where in a group's record a text stands.
 type Source struct {
@@ -56,7 +67,7 @@ func (a Audience) ShowOutside(text markedtext.Text, source Source, members *mark
 	switch {
 	case len(text) == 0 || IsPersonsName(source.Kind, source.Field):
 		return ""
-	case RuleOf(source.Kind, source.Field) == AsPlace && webAddress.MatchString(text.Typed()):
+	case RuleOf(source.Kind, source.Field) == AsPlace && givesAccess(text.Typed()):
 		return "" // any word beside the address of a call can be its passcode
 	case source.Waits && !a.IsAddressee():
 		return placeholder.Waiting

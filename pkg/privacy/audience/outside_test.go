@@ -9,7 +9,7 @@ import (
 	"tavolo/pkg/text/placeholder"
 )
 
-func TestOutsidersGetNoPlaceWithWebAddress(t *testing.T) {
+func TestOutsidersGetNoPlaceThatOpensACall(t *testing.T) {
 	t.Parallel()
 
 	source := Source{Kind: aggregate.Session, Field: "place"}
@@ -18,6 +18,13 @@ func TestOutsidersGetNoPlaceWithWebAddress(t *testing.T) {
 		"https://meet.example/a?pwd=1": false, "Codice 4711 (Http://meet.example)": false,
 		"meet.example.org/abc, codice 4711": false, "www.example.org 4711": false,
 		"meet.example.cloud/abc": false, "EXAMPLE.ORG/J/1": false,
+		"Zoom, ID 812 3456 7890, passcode 4471": false, "812 3456 7890": false, "81234567890": false,
+		"meet.example.org, stanza girasole": false, "Online, PIN: 4471": false, "Online, codice girasole": false,
+		"Parola d’ordine: girasole": false, "Su Zoom (4471)": false, "Meet abc-defg-hij": false,
+		"+39 02 1234 5678": false, "Tel. 333 12 34 567": false,
+		"Via Tiburtina 1020 00156 Roma": true, "Via Roma 112-114 20100 Milano": true, "Via del Pin 3": true,
+		"Via G.Verdi 3, codice postale 38122": true, "Su Zoom e in via Roma 3, 20100 Milano": true,
+		"Sala 2, 12.03.2027, 15.00-17.30": true, "S.S. 16 km 101,500": true,
 	} {
 		want := ""
 		if isShown {
