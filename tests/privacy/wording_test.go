@@ -329,6 +329,30 @@ func TestAdministratorErasesAHarmfulWording(t *testing.T) {
 	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold", "zznew", "[erased]")
 }
 
+func TestImportRevivesNoErasedWordingOfAStruckDecision(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	r.operator.SendAll(agreeOn(firstOutcome, "Si chiude zzold."), closeWordingSession)
+	oldFile := r.minutesFile()
+	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: firstOutcome, Reason: ClearText("Errore")})
+
+	forget := &commandv1.ForgetWording{Workspace: DSM, Initiative: Orari, Reason: ClearText("Chiesto")}
+	listing := &apiv1.ListWordingsRequest{Workspace: DSM, Initiative: Orari, OfSession: wordingSession}
+	for _, wording := range MustCallAs[apiv1.ListWordingsResponse](r.operator, listing).Wordings {
+		if oldWording.MatchString(wording.Text) {
+			forget.Wordings = wording.Ids
+		}
+	}
+	r.operator.SendAll(forget)
+
+	code := r.operator.Call(&apiv1.ImportMinutesRequest{File: []byte(oldFile)}, &commandv1.Receipt{})
+	ExpectCode(t, "the file from before the erasure", code, "minutes/refused")
+	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold")
+
+	r.importMinutes(strings.Replace(oldFile, "Si chiude zzold.", "[erased]", 1))
+}
+
 func TestForgetWordingDestroysOnlyTheGroupsWordings(t *testing.T) {
 	t.Parallel()
 

@@ -68,6 +68,21 @@ func (s *State) StandingTexts() (texts []decider.Words) {
 	return texts
 }
 
+// StruckTexts returns the last version of each text of a struck decision, and nil for any other decision.
+func (s *State) StruckTexts() (texts []decider.Words) {
+	if s.Phase != Struck {
+		return nil
+	}
+
+	for i, text := range s.outdatedTexts {
+		replacesIt := func(later slottedText) bool { return later.Field == text.Field && later.slot == text.slot }
+		if !slices.ContainsFunc(s.outdatedTexts[i+1:], replacesIt) {
+			texts = append(texts, text.Words)
+		}
+	}
+	return texts
+}
+
 func indexOfText(texts []slottedText, text decider.Words) int {
 	return slices.IndexFunc(texts, func(t slottedText) bool { return bytes.Equal(t.Sealed.KeyId, text.Sealed.GetKeyId()) })
 }

@@ -17,7 +17,7 @@ import (
 func Conflicts(f *File, recorded *Recorded, predatesErasure bool) Problems {
 	problems := slices.Concat(
 		reusedItemIDs(f, recorded), misspeltSides(f, recorded), adoptedByMinority(f, recorded), idsWithNames(f, recorded),
-		refilledGaps(f, recorded, predatesErasure),
+		refilledGaps(f, recorded, predatesErasure), revivedErasures(f, recorded),
 	)
 	return problems[:min(len(problems), MaxProblems)]
 }
