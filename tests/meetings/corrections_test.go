@@ -97,7 +97,7 @@ func TestCorrectionKeepsAFormerNameInTheGroup(t *testing.T) {
 	MustCallAs[apiv1.MeView](e.devices["Ada"], &apiv1.RenameRequest{Name: "Fiordaliso"})
 	Until(t, "Ada has her new name", func() bool { return FindParticipant(marta.Initiative(), e.ids["Ada"]).Name == "Fiordaliso" })
 
-	file := strings.Replace(e.minutes()["JSON"], "Al lago con Ada", "Al mare con Ada", 1)
+	file := strings.Replace(e.minutes()["JSON"], "Al lago con […]", "Al mare con Ada", 1)
 	marta.SendAll(&apiv1.ImportMinutesRequest{Name: "verbale.json", File: []byte(file)})
 	e.server.Browser().ExpectPage("/public/"+DSM, nil, http.StatusOK, "Al mare con […]")
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"tavolo/cmd/tavolo/datadir"
@@ -11,6 +12,7 @@ import (
 	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 
@@ -80,4 +82,32 @@ func TestUnmarkedNamesStayHiddenOnceDestroyed(t *testing.T) {
 		return os.Rename(list, erasures.In(filepath.Join(backup, datadir.KeysFolder)))
 	})
 	expectInside("after a restore", AnyWordOf("Quirino", "Balzan"), "Annetta Zorzelli e […] tornano")
+}
+
+func TestMinutesFileHasNoFormerName(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	annetta := r.operator.AddByName("Annetta Zorzelli", "user")
+	r.operator.SendAll(
+		&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: annetta, Consents: []*eventv1.ConsentStated{
+			{Participant: annetta, Consent: "name_in_minutes", Given: true},
+			{Participant: annetta, Consent: "words_in_minutes", Given: true},
+		}},
+		agreeOn(firstOutcome, "Annetta porta il pane."), closeWordingSession,
+	)
+	ExpectTexts(t, "the file before", r.minutesFile(), "Annetta porta il pane.")
+
+	r.operator.SendAll(&commandv1.NameParticipant{Workspace: DSM, Initiative: Orari, Participant: annetta, Name: ClearText("Nuvola")})
+	ExpectTexts(t, "the file after", r.minutesFile(), "!Annetta", "[…] porta il pane.")
+
+	r.importMinutes(r.minutesFile())
+	view := MustCallAs[apiv1.DecisionView](r.operator, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: firstOutcome})
+	if view.Question != "Nuvola porta il pane." || view.Corrections > 0 {
+		t.Errorf("the import left %q with %d corrections, want her new name and none", view.Question, view.Corrections)
+	}
+
+	r.importMinutes(strings.Replace(r.minutesFile(), "il pane", "il vino", 1))
+	view = MustCallAs[apiv1.DecisionView](r.operator, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: firstOutcome})
+	ExpectTexts(t, "the corrected wording", view.Question, "Nuvola porta il vino.")
 }

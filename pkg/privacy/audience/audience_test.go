@@ -179,7 +179,7 @@ func TestEachWayLeadsToItsPlace(t *testing.T) {
 		"the minutes":                            {audience.ForMinutes(member), minutes},
 		"the minutes, before she is known":       {audience.ForMembers(audience.ForMinutes(t.Context()), csm), minutes},
 		"the minutes, with marks of erasures":    {audience.WithErasureMarks(audience.ForMinutes(member)), minutes},
-		"a minutes file keeps recorded words":    {audience.In(member, audience.MinutesFile), []string{"all totals", "inside"}},
+		"a minutes file gets no new names":       {audience.In(member, audience.MinutesFile), []string{"all totals", "inside"}},
 		"her download":                           {audience.In(member, audience.OwnData), []string{"all totals", "inside", "own data"}},
 		"the program":                            {audience.ForProgram(t.Context()), []string{"all totals", "inside", "program"}},
 		"a letter stays one":                     {audience.ForMinutes(audience.ForAddressee(member)), []string{"addressee"}},

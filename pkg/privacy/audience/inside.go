@@ -137,10 +137,15 @@ func hiddenBy(privacy func(participant string) markedtext.Privacy) func(name mar
 // importing it again would write the gaps into the record.
 func (a Audience) SearchesNames() bool { return a.place == Minutes }
 
-// ReadsNewNames reports whether a member who has taken another name appears under it where her name has a mark. A
-// MinutesFile keeps the recorded words, because importing it again would count as a correction.
+// ReadsNewNames reports whether a member who has taken another name appears under it where her name has a mark.
 func (a Audience) ReadsNewNames(rule Rule) bool {
 	return rule != AsPassage && (a.place == Room || a.place == Minutes)
+}
+
+// LosesOutdatedNames reports whether the reader gets a gap at such a mark. The import of a MinutesFile takes the gap for
+// the recorded name, but would count the new name as a correction.
+func (a Audience) LosesOutdatedNames(rule Rule) bool {
+	return rule != AsPassage && a.place == MinutesFile
 }
 
 // MarkAll also finds the owners of the names that were marked only for outsiders.

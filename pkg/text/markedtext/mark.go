@@ -7,7 +7,12 @@ import (
 // Mark returns t with a mark on each name that has none and was not dismissed, for example because its owner joined
 // after t was written. It searches across the marks that t has, so that it finds the rest of a name of which only one
 // word is marked.
-func (n *Names) Mark(t Text) Text { return n.WithParticles(t.withMarks(n.find(t.Typed()))) }
+func (n *Names) Mark(t Text) Text { return n.WithParticles(n.markWords(t)) }
+
+func (n *Names) markWords(t Text) Text {
+	words := n.split(t.Typed())
+	return t.withMarks(n.findIn(words)).withMarks(n.findOverlapping(words))
+}
 
 func (t Text) withMarks(found []foundName) (marked Text) {
 	start := 0
@@ -63,8 +68,6 @@ func (n *Names) markName(name string) Text {
 	return n.WithParticles(Plain(name).withMarks(n.findIn(words)))
 }
 
-func (n *Names) find(text string) []foundName { return n.findIn(n.split(text)) }
-
 func (n *Names) findIn(words []word) (found []foundName) {
 	for len(words) > 0 {
 		form := n.match(words)
@@ -79,6 +82,19 @@ func (n *Names) findIn(words []word) (found []foundName) {
 	return found
 }
 
+// findOverlapping also returns the rest of a name that begins inside another, such as "re" in "costa nicolo re".
+func (n *Names) findOverlapping(words []word) (found []foundName) {
+	taken := 0
+	for i := range words {
+		if form := n.match(words[i:]); form != nil && i+len(form.words) > taken {
+			start := words[max(i, taken)].start
+			taken = i + len(form.words)
+			found = append(found, foundName{start, words[taken-1].end, form})
+		}
+	}
+	return found
+}
+
 // Update returns t as it reads today: with the new name of a member who has taken one, and with all names marked.
 func (n *Names) Update(t Text) Text { return n.WithNewNames(n.Mark(t)) }
 
@@ -87,7 +103,7 @@ func (n *Names) WithNewNames(t Text) Text {
 	t = slices.Clone(t)
 	for i, run := range t {
 		switch {
-		case !run.isSealedApart() || run.Typed == "" || n.isCurrent(run):
+		case !n.isOutdated(run):
 		case t[i+1:].beginsAddress(): // the new name would make an address that does not exist
 			t[i].Typed, t[i].NicknameFor = "", ""
 		default:
@@ -95,6 +111,21 @@ func (n *Names) WithNewNames(t Text) Text {
 		}
 	}
 	return t
+}
+
+// WithoutOutdatedNames returns t with a gap where WithNewNames would put a new name.
+func (n *Names) WithoutOutdatedNames(t Text) Text {
+	t = slices.Clone(t)
+	for i, run := range t {
+		if n.isOutdated(run) {
+			t[i].Typed, t[i].NicknameFor = "", ""
+		}
+	}
+	return t
+}
+
+func (n *Names) isOutdated(run Run) bool {
+	return run.isSealedApart() && run.Typed != "" && !n.isCurrent(run)
 }
 
 func (n *Names) isCurrent(name Run) bool {

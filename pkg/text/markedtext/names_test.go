@@ -237,3 +237,12 @@ func TestWithSurnames_WidensOnlyMembersNames(t *testing.T) {
 		}
 	}
 }
+
+func TestMark_FindsOverlappingFullNames(t *testing.T) {
+	names := NewNames([]Person{{ID: "r", Name: "Rosa Maria"}, {ID: "m", Name: "Maria Conti Bassi"}})
+
+	const want = "viene rosa_maria=r conti_bassi=m"
+	if got := notationOf(names.Mark(Plain("viene rosa maria conti bassi"))); got != want {
+		t.Errorf("Mark = %q, want %q", got, want)
+	}
+}

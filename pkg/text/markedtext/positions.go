@@ -56,7 +56,7 @@ func (t Text) runsAt(words []span) (runs []int) {
 func (n *Names) Positions(sealed Text, known []*peoplev1.NamePosition) (found []*peoplev1.NamePosition) {
 	typed := sealed.Typed()
 	// A particle gets no position, because beside a sealed surname it would read as a second name.
-	words, marked := sealed.countedWords(), n.KeepFullNames(sealed).withMarks(n.find(typed)).withMarks(n.findOverlapping(typed))
+	words, marked := sealed.countedWords(), n.markWords(n.KeepFullNames(sealed))
 	covering, sealedRuns, markedRuns := byWord(known, len(words)), sealed.runsAt(words), marked.runsAt(words)
 
 	// A name goes on across a change of style, but not into the next cell of a table.
@@ -76,20 +76,6 @@ func (n *Names) Positions(sealed Text, known []*peoplev1.NamePosition) (found []
 		default:
 			current = &peoplev1.NamePosition{Word: uint32(i), Words: 1, Participants: name.People}
 			found = append(found, current)
-		}
-	}
-	return found
-}
-
-// findOverlapping also returns the rest of a name that begins inside another, such as "Re" in "Costa Nicolo Re". A reader's
-// search finds that name once the words before it are erased.
-func (n *Names) findOverlapping(text string) (found []foundName) {
-	words, taken := n.split(text), 0
-	for i := range words {
-		if form := n.match(words[i:]); form != nil && i+len(form.words) > taken {
-			start := words[max(i, taken)].start
-			taken = i + len(form.words)
-			found = append(found, foundName{start, words[taken-1].end, form})
 		}
 	}
 	return found

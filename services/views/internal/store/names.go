@@ -126,6 +126,8 @@ func (d *Decrypter) showInside(
 	}
 	if text = members.WithParticles(text); d.reader.ReadsNewNames(rule) {
 		text = members.WithNewNames(text)
+	} else if d.reader.LosesOutdatedNames(rule) {
+		text = members.WithoutOutdatedNames(text)
 	}
 	return d.showByGroup[groupID](text, rule), nil
 }
