@@ -59,6 +59,9 @@ func IsErased(text string) bool { return isInAnyLanguage(text, Erased) }
 // IsLost reports whether a text is Lost, or one of its translations.
 func IsLost(text string) bool { return isInAnyLanguage(text, Lost) }
 
+// IsGone reports whether a text is erased or lost.
+func IsGone(text string) bool { return IsErased(text) || IsLost(text) }
+
 func isInAnyLanguage(text, note string) bool {
 	isTranslation := func(lang string) bool { return text == Wording(lang, note) }
 	return text == note || text != "" && text[0] == '[' && slices.ContainsFunc(catalogue.Languages(), isTranslation)

@@ -46,9 +46,9 @@ func historyPage(
 		blocks := builder.revisionBlocks(revision, textsByNumber[revision.Replaces], isCurrent)
 		builder.addBlocks(doc.NewSection("t"+doc.Itoa(text.Number), doc.Plain(revisionName), blocks...))
 
-		isErased := text.Text == "" || placeholder.IsErased(text.Text)
+		isGone := text.Text == "" || placeholder.IsGone(text.Text)
 		equalsCurrentText := len(currentPassage.Texts) == 1 && currentPassage.Texts[0].Text == text.Text
-		if !isErased && !equalsCurrentText {
+		if !isGone && !equalsCurrentText {
 			// For example, "2 5" restores revision 2 in place of the current revision 5.
 			optionValue := strings.TrimSpace(doc.Itoa(text.Number) + " " + formatRevisionNumbers(currentPassage))
 			restoreField.Options = append(restoreField.Options, forms.Option{Value: optionValue, Text: revisionName})

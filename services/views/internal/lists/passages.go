@@ -50,7 +50,7 @@ func (p askedPassages) addTo(summary *feedv1.Summary, request *decision.State, d
 		return
 	}
 
-	if text == placeholder.Erased { // the note is translated only where it stands alone
+	if placeholder.IsGone(text) { // the note is translated only where it stands alone
 		text = markedtext.Ellipsis
 	}
 	summary.Wording += "\n\n" + text

@@ -61,7 +61,7 @@ func erasablePassages(
 		if len(revision.Words.Sealed.GetKeyId()) > 0 {
 			view.Ids = append(view.Ids, aggregate.Wording{Words: revision.Words}.ID())
 		}
-		if text := present.PassageWording(document, group, uint32(i+1), decrypt).Text; text != "" && text != placeholder.Erased {
+		if text := present.PassageWording(document, group, uint32(i+1), decrypt).Text; text != "" && !placeholder.IsGone(text) {
 			view.Text = text
 		}
 	}

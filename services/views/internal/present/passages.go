@@ -37,7 +37,7 @@ func VotedPassages(vote *decision.State, documents []*aggregate.Aggregate, group
 	var texts []string
 	passages := PassagesOf(vote, documents, group, decrypt)
 	for _, passage := range passages {
-		if passage.Text == placeholder.Erased && len(passages) > 1 { // the note is translated only where it stands alone
+		if placeholder.IsGone(passage.Text) && len(passages) > 1 { // the note is translated only where it stands alone
 			passage.Text = markedtext.Ellipsis
 		}
 		texts = append(texts, passage.Text)
@@ -46,26 +46,26 @@ func VotedPassages(vote *decision.State, documents []*aggregate.Aggregate, group
 }
 
 // PassageWording decrypts one version (wording) of a passage in a document that the group writes together. number
-// identifies the version. Text by authors whose personal data was erased is omitted, and a passage that an
-// administrator erased is placeholder.Erased.
+// identifies the version. Text by authors whose personal data was erased is omitted. A passage that an
+// administrator erased is placeholder.Erased, and one whose words are all lost is placeholder.Lost.
 func PassageWording(
 	document *jointdocument.State, group *initiative.State, number uint32, decrypt Decrypt,
 ) jointdocument.FullText {
-	var isErased bool
+	var note string
 	wording := document.FullText(number, func(text jointdocument.Text) string {
 		if group.IsErased(text.By) {
 			return ""
 		}
 
 		words := decrypt(text.Words)
-		isErased = isErased || words == placeholder.Erased
-		if words == placeholder.Lost || words == placeholder.Erased { // later revisions would cut the note by their offsets
+		if placeholder.IsGone(words) { // later revisions would cut the note by their offsets
+			note = words
 			return ""
 		}
 		return words
 	})
-	if isErased && wording.Text == "" {
-		return jointdocument.Placeholder(placeholder.Erased)
+	if note != "" && wording.Text == "" {
+		return jointdocument.Placeholder(note)
 	}
 
 	wording.Text = audience.FinishPassage(wording.Text)
