@@ -234,7 +234,8 @@ func (s *State) foldDispute(f decider.Fact) {
 		}
 	case *eventv1.Event_SettlementProposed:
 		if i := s.disputeIndex(e.SettlementProposed.ContestedBy); i >= 0 {
-			openDisputes[i].propose(e.SettlementProposed.By, f.SealedText("text", e.SettlementProposed.Text), at, f.Seq)
+			proposer := e.SettlementProposed.By
+			openDisputes[i].propose(proposer, f.SealedText("text", e.SettlementProposed.Text).By(proposer), at, f.Seq)
 		}
 	case *eventv1.Event_SettlementDeclined:
 		if i := s.disputeIndex(e.SettlementDeclined.By); i >= 0 {
@@ -253,7 +254,7 @@ func (s *State) foldDispute(f decider.Fact) {
 
 func (d Dispute) withSettlement(e *eventv1.DisputeSettled, f decider.Fact) Dispute {
 	d.At, d.End = f.Event.OccurredAt.AsTime(), e.End
-	text := f.SealedText("text", e.Text)
+	text := f.SealedText("text", e.Text).By(e.By)
 
 	if d.Declined {
 		d.archiveProposal()

@@ -41,7 +41,7 @@ func (b Builder) endedDisputeNotes() (notes []doc.Block) {
 	for _, dispute := range b.Decision.Disputes {
 		line := b.attributedQuote("page/was-contested", dispute.By, dispute.Text)
 		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
-			line = line.Add(" "+b.Say("page/was-settled")+" ", b.Quote(dispute.SettledBy, dispute.How)...)
+			line = line.Add(" "+b.Say("page/was-settled")+" ", b.quoteSettlement(dispute.SettledBy, dispute.How)...)
 		}
 		if ending := b.Label(dispute.End); ending != "" {
 			line = line.Add(" (" + ending + ")")
@@ -49,6 +49,13 @@ func (b Builder) endedDisputeNotes() (notes []doc.Block) {
 		notes = append(notes, doc.Block{Para: &doc.Para{Line: line, Class: "note"}})
 	}
 	return notes
+}
+
+func (b Builder) quoteSettlement(authorID, text string) doc.Line {
+	if text == "" {
+		return doc.Plain(b.MissingWords(apiv1.WordsGone_WORDS_GONE_WITHHELD))
+	}
+	return b.Quote(authorID, text)
 }
 
 func (b Builder) attributedQuote(introKey, authorID, text string) doc.Line {
@@ -68,7 +75,7 @@ func (b Builder) disputeLine(dispute *apiv1.OpenDisputeView) doc.Line {
 		return line
 	}
 
-	line = line.Add(" "+b.Say("page/dispute-proposed")+" ", b.Quote(dispute.ProposedBy, dispute.Proposal)...)
+	line = line.Add(" "+b.Say("page/dispute-proposed")+" ", b.quoteSettlement(dispute.ProposedBy, dispute.Proposal)...)
 	switch {
 	case dispute.Declined:
 		intro := b.Say("page/dispute-declined", "who", b.Name(dispute.By))

@@ -27,6 +27,9 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 	}
 
 	for _, d := range vote.Disputes {
+		if !d.LapsesAt().IsZero() { // no one can answer words that she cannot read, so their writer's refusal waits
+			d.Proposal = d.Proposal.By("")
+		}
 		view.OpenDisputes = append(view.OpenDisputes, &apiv1.OpenDisputeView{
 			By: d.By, Text: decrypt(d.Text), At: present.Time(d.Since), Ballot: ballotClaimView(vote, d),
 			ProposedBy: d.ProposedBy, Proposal: decrypt(d.Proposal), ProposedAt: present.Time(d.ProposedAt),
