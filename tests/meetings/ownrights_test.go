@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -165,6 +166,46 @@ func TestDisputeSaysThatRefusedWordsAreNotRead(t *testing.T) {
 	e.send(marta, &commandv1.SettleDispute{Workspace: DSM, Decision: agreementID(0), By: e.ids["Marta"],
 		ContestedBy: e.ids["Ada"], Text: ClearText("Ne riparliamo.")})
 	ada.ExpectPage(page+"?lang=en", nil, http.StatusOK, "Ne riparliamo.")
+
+	e.send(ada, &commandv1.AnswerSettlement{Workspace: DSM, Decision: agreementID(0), By: e.ids["Ada"], Agreed: true,
+		Text: ClearText("Ora va meglio.")})
+	view := MustCallAs[apiv1.DecisionView](mino, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: agreementID(0)})
+	file := MustCallAs[apiv1.ExportMinutesResponse](marta, &apiv1.ExportMinutesRequest{Workspace: DSM, Session: notedSession})
+	ExpectTexts(t, "the decision and the minutes file", view.String()+string(file.File), "!Ne riparliamo", "!Ora va meglio")
+	e.send(marta, &apiv1.ImportMinutesRequest{File: file.File})
+}
+
+func TestDoubtAndDenialHaveNoAddressOfTheirOwn(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.agree(0)
+	e.send(e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	e.send(e.devices["Marta"],
+		&commandv1.RecordFollowUp{Workspace: DSM, Decision: agreementID(0), Step: followup.StepDone})
+
+	var tab *Tab
+	expectAt := func(address, text string) {
+		t.Helper()
+		if tab.Expect(text); tab.Address.RequestURI() != address {
+			t.Errorf("%q is at %s, want %s", text, tab.Address, address)
+		}
+	}
+
+	decision := "/w/" + DSM + "/d/" + agreementID(0)
+	for _, page := range []string{decision, decision + "/page"} {
+		tab = e.devices["Ada"].OpenTab(page)
+		tab.Press(tab.First("button", "name", "seen", "value", "no"))
+		expectAt(page, "Hai detto")
+		tab.Press(tab.First("button", "value", "undo"))
+		expectAt(page, "attuata davvero")
+	}
+
+	tab = e.devices["Ada"].OpenTab(notedMinutes)
+	tab.Do("ask-which")
+	SetAttribute(tab.First("input", "name", "denied"), "checked", "", true)
+	tab.Do("deny")
+	expectAt(notedMinutes, "Hai risposto")
 }
 
 func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {

@@ -287,7 +287,8 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 			continue
 		}
 
-		isForm := route.Post != nil || strings.Contains(path, "/ballot")
+		isOwnPage := strings.HasSuffix(strings.TrimSuffix(route.Path, "/page"), "{decision}")
+		isForm := route.Post != nil && !isOwnPage || strings.Contains(path, "/ballot")
 		omitsSending := strings.Contains(path, "/minutes") && (label == "Not recorded as sent" || label == "Waiting for management")
 		want := label
 		if strings.HasSuffix(path, "/decisions.csv") { // its words are those of the cell that counts the decision

@@ -69,7 +69,7 @@ type Page struct {
 	// MainAction is the primary button, such as "Vote". NoScriptHref, if set, is its URL in browsers without JavaScript.
 	MainAction   doc.Link
 	NoScriptHref string
-	// FormHref is the address of the form "What happened?", to which the page's buttons post too.
+	// FormHref is the address of the form "What happened?", to which the buttons of the timeline post too.
 	FormHref, FormID string
 	OffersForm       bool
 	// Seen is nil if the reader is not asked whether it was really done.

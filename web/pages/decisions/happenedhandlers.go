@@ -69,15 +69,15 @@ func recordHappened(r *site.Request) error {
 	}
 
 	receipt, err := r.API.Command(r.Context(), command, commandID)
-	switch back := decisionPath(form.viewer.Workspace, form.Decision.Id); {
+	switch {
 	case err == nil && sent.Get("seen") == "no":
 		awaitDecision(r, receipt)
-		return r.Show(http.StatusOK, doubtReceipt{Wording: form.title(), Back: back, FormID: formID})
+		return r.Show(http.StatusOK, doubtReceipt{Wording: form.title(), Back: r.URL.EscapedPath(), FormID: formID})
 	case err == nil && sent.Get("seen") == "undo":
 		awaitDecision(r, receipt)
-		return r.Redirect(back)
+		return r.Redirect(r.URL.EscapedPath())
 	case err == nil:
-		return r.RedirectAfter(receipt, back)
+		return r.RedirectAfter(receipt, decisionPath(form.viewer.Workspace, form.Decision.Id))
 	case !sent.Has("step"):
 		return err
 	case r.IsTemporary(err):

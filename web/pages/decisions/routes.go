@@ -12,8 +12,9 @@ import (
 
 // Routes lists the pages for reading, changing and voting on a decision.
 var Routes = []site.Route{
-	{Path: "/w/{workspace}/d/{decision}/page", Get: showDecision},
-	{Path: "/w/{workspace}/d/{decision}", Get: showDecisionByShortURL},
+	// A doubt is posted to the page itself, so that a browser's history has no address that tells of it.
+	{Path: "/w/{workspace}/d/{decision}/page", Get: showDecision, Post: recordHappened},
+	{Path: "/w/{workspace}/d/{decision}", Get: showDecisionByShortURL, Post: recordHappened},
 	{Path: "/w/{workspace}/d/{decision}/why", Get: site.SignedIn(showRoleExplanations)},
 	{Path: "/w/{workspace}/d/{decision}/happened", Get: site.SignedIn(showHappened), Post: recordHappened},
 	site.FormPageRoute("/w/{workspace}/d/{decision}/change", loadChangeFormPage),

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/rpc"
@@ -78,7 +77,13 @@ func answerQuestion(r *site.Request) error {
 	if err != nil {
 		return r.ShowFormError(err, http.StatusConflict, showProblem)
 	}
-	return r.Redirect(r.URL.EscapedPath() + "?at=" + doc.Itoa(sequence) + "#answer")
+
+	// A denial takes a step more, which would show in the browser's history if the last page had an address of its own.
+	// An error only means that the page may be late.
+	_, _ = rpc.GetSession.Call(r.Context(), r.API, &apiv1.GetSessionRequest{
+		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: sequence,
+	})
+	return r.Redirect(r.URL.EscapedPath() + "#answer")
 }
 
 // sendAnswers answers about every agreement, also unchanged ones, so that the log does not show which were denied.
