@@ -19,6 +19,7 @@ const (
 	// WithOwnDeadlines gives a decision its own deadline, if it has one, instead of the day of its tasks.
 	WithOwnDeadlines uint32 = 3
 	// AsSaid calls a decision by the whole text that was voted, and tells the day of an entry from the day of the deed.
+	// It gives the ballots of a vote with only totals as unknown.
 	AsSaid uint32 = 4
 
 	// Current is the edition of drafts and of new approvals.

@@ -135,6 +135,24 @@ func (p People) Names(ids []string) string {
 	return p.List(names)
 }
 
+// UnnamedLast reorders the rows of a list of people, in which rows[i] is about ids[i]. The rows that say "a person" go
+// to the end, sorted by their text, because a place in the group's usual order would tell who each one is.
+func (p People) UnnamedLast(ids []string, rows [][]Line) [][]Line {
+	var named, unnamed [][]Line
+	for i, row := range rows {
+		if p.WithoutAliases && p.HidesName(ids[i]) {
+			unnamed = append(unnamed, row)
+		} else {
+			named = append(named, row)
+		}
+	}
+
+	slices.SortFunc(unnamed, func(a, b []Line) int {
+		return strings.Compare(textLine(slices.Concat(a...)), textLine(slices.Concat(b...)))
+	})
+	return append(named, unnamed...)
+}
+
 // Members returns the participants who have not left, been erased, or been merged into another participant.
 func Members(participants []*apiv1.ParticipantView) []*apiv1.ParticipantView {
 	return slices.DeleteFunc(slices.Clone(participants), func(participant *apiv1.ParticipantView) bool {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/formats/doc"
 	"tavolo/pkg/formats/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -124,7 +125,9 @@ func (b Builder) electorTable() *doc.Table {
 		table.Columns = table.Columns[:2] // drop the ballot column, because cancelled ballots are void
 	}
 
+	var ids []string
 	for _, elector := range export.Electors(b.Decision) {
+		ids = append(ids, elector.Participant)
 		row := []doc.Line{
 			doc.Plain(b.Name(elector.Participant)), doc.Plain(b.votingRightText(elector)),
 			doc.Plain(b.electorBallotText(elector)),
@@ -132,6 +135,7 @@ func (b Builder) electorTable() *doc.Table {
 		table.Rows = append(table.Rows, row[:len(table.Columns)])
 	}
 
+	table.Rows = b.UnnamedLast(ids, table.Rows)
 	return table
 }
 
@@ -205,8 +209,12 @@ func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 	return b.Say("page/no-ballot")
 }
 
+// Approved minutes of earlier editions keep "No vote" beside the voters of past minutes that have only totals.
 func (b Builder) isVoteWithoutNames() bool {
-	return b.Decision.ShowOfHands && len(b.Decision.Ballots) == 0 && b.Decision.Headcount.GetBallots() == 0
+	view := b.Decision
+	hasVotes := view.Tally.GetFor()+view.Tally.GetAgainst()+view.Tally.GetAbstain() > 0
+	hasOnlyTotals := hasVotes && edition.Number(string(b.Locale)) >= edition.AsSaid
+	return (view.ShowOfHands || hasOnlyTotals) && len(view.Ballots) == 0 && view.Headcount.GetBallots() == 0
 }
 
 // A person's stakeholder group (such as service user) is health data, and minutes get printed and passed on. So pages

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/pkg/domain/edition"
+	"tavolo/pkg/formats/doc"
 	"tavolo/pkg/formats/doc/doctest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -59,5 +61,16 @@ func TestStruckDecisionSpeaksOfNoVote(t *testing.T) {
 	}
 	if want := "è stata tolta dal verbale"; !strings.Contains(struck, want) {
 		t.Errorf("page = %s, want %q", struck, want)
+	}
+}
+
+func TestTotalsAloneLeaveEachBallotUnknown(t *testing.T) {
+	t.Parallel()
+
+	voter := &eventv1.Elector{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE}
+	view := &apiv1.DecisionView{Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Tally: &eventv1.Tally{For: 2, Against: 4}}
+	for number, want := range map[uint32]string{edition.Current: "non si sa", edition.WithOwnDeadlines: "Nessun voto"} {
+		b := Builder{People: doc.NewGroupPeople(doc.Locale("it").InEdition(number), nil), Decision: view}
+		doctest.Want(t, "ballot", b.electorBallotText(voter), want)
 	}
 }

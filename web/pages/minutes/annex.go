@@ -84,10 +84,12 @@ func (b builder) attendance() []doc.Block {
 		return []doc.Block{b.Empty("page/nobody-yet")}
 	}
 
-	var attendeeLines []doc.Line
+	var ids []string
+	var rows [][]doc.Line
 	for _, attendee := range attendees {
-		attendeeLines = append(attendeeLines, b.attendeeLine(attendee))
+		ids, rows = append(ids, attendee.Participant), append(rows, []doc.Line{b.attendeeLine(attendee)})
 	}
+	attendeeLines := slices.Concat(b.UnnamedLast(ids, rows)...)
 
 	attendeeList := doc.Fact{Name: b.Say("page/who") + ": " + doc.Itoa(b.attendeeCount()), Values: attendeeLines}
 	return slices.Concat([]doc.Block{doc.Facts(attendeeList)}, b.leadChanges(), b.attendanceCorrections())
@@ -178,8 +180,10 @@ func (b builder) agenda() []doc.Block {
 
 func (b builder) speakingTime() *doc.Table {
 	table := b.Table("page/talk-caption", "page/who", "page/time", "page/contributions")
+	var ids []string
 	hasSpeakingTime := false
 	for _, entry := range b.input.Session.GetTalk() {
+		ids = append(ids, entry.Who)
 		hasSpeakingTime = hasSpeakingTime || entry.Seconds > 0
 		table.AddRow(doc.Plain(b.Name(entry.Who)), doc.Plain(b.Duration(entry.Seconds)), doc.Number(entry.Contributions))
 	}
@@ -188,6 +192,7 @@ func (b builder) speakingTime() *doc.Table {
 		return nil
 	}
 
+	table.Rows = b.UnnamedLast(ids, table.Rows)
 	return table
 }
 

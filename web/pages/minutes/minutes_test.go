@@ -265,3 +265,20 @@ func TestWhomToTell_NamesOnlyAWriterWhoConsents(t *testing.T) {
 		doctest.WantTexts(t, writer, newBuilder("en", input).whomToTell(), want)
 	}
 }
+
+func TestAnnexDoesNotTellUnnamedPeopleByTheirPlace(t *testing.T) {
+	t.Parallel()
+
+	input := demoInput(t)
+	input.Initiative.MinutesWithoutNames = true
+	want := doctest.Markdown(t, buildAnnex("it", input))
+
+	slices.Reverse(input.Session.Seats)
+	slices.Reverse(input.Session.Talk)
+	for _, item := range input.Session.Items {
+		for _, decision := range item.Decisions {
+			slices.Reverse(decision.Electors)
+		}
+	}
+	doctest.Want(t, "the annex of people in another order", doctest.Markdown(t, buildAnnex("it", input)), want)
+}
