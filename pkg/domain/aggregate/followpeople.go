@@ -20,6 +20,8 @@ import (
 //	a corrected side          until the meeting closes
 //	a first side, or a merge  until the minutes are approved
 //
+// A merge also reaches a show of hands.
+//
 // It compares the copies with the group, so a meeting that a change did not reach catches up at its approval.
 //
 // An open meeting records a hidden side each time that it is stated. Members would otherwise see from the numbers of the

@@ -147,15 +147,69 @@ func TestMergeAfterTheCloseKeepsMembersApprovals(t *testing.T) {
 	}
 }
 
-func TestClosedVoteKeepsTheIDsThatItCounted(t *testing.T) {
+func (e evening) wantTotals(inFavour, against, abstaining uint64) {
+	e.t.Helper()
+	want := &eventv1.Tally{For: inFavour, Against: against, Abstain: abstaining}
+	if got := e.decision(d1).Tally; !proto.Equal(got, want) {
+		e.t.Errorf("totals = %v, want %v", got, want)
+	}
+}
+
+func TestShowOfHandsCountsAMergedPersonOnce(t *testing.T) {
 	t.Parallel()
 
-	for _, present := range [][]string{{"p1", "u1", "u2"}, {"p1", "u2"}} {
-		e := newEvening(t, members("p1", "u1", "u2"), present...)
-		e.must(hands(nil), closeEvening, mergeSeats)
-		e.wantAttendees("p1", "u1")
-		e.wantJudged(present...)
+	for name, c := range map[string]struct {
+		against        []string
+		forBoth        uint64
+		forOne, versus uint64
+	}{
+		"both in favour":     {nil, 6, 5, 0},
+		"both against":       {[]string{"u1", "u2"}, 4, 4, 1},
+		"the first against":  {[]string{"u1"}, 5, 4, 1},
+		"the second against": {[]string{"u2"}, 5, 4, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e := eveningOfSix(t, nil)
+			e.must(hands(c.against), closeEvening, mergeSeats)
+			e.wantTotals(c.forOne, c.versus, 0)
+			e.wantJudged("f1", "f2", "p1", "u1", "u3")
+			if vote := e.decision(d1); vote.CorrectedTotals.StayPublic(vote.Corrections) {
+				t.Error("outsiders keep the totals, which differ from the first by one ballot")
+			}
+
+			e.must(splitSeats)
+			e.wantTotals(c.forBoth, uint64(len(c.against)), 0)
+			e.wantJudged("f1", "f2", "p1", "u1", "u2", "u3")
+		})
 	}
+}
+
+func TestMergedShowOfHandsCanBeCorrected(t *testing.T) {
+	t.Parallel()
+
+	e := eveningOfSix(t, nil)
+	e.must(hands([]string{"u2"}), closeEvening, mergeSeats, cameFor("f1", eventv1.Choice_CHOICE_ABSTAIN))
+	e.wantTotals(3, 1, 1)
+}
+
+func TestOnlyACorrectionTurnsTheResultOfMergedHands(t *testing.T) {
+	t.Parallel()
+
+	e := eveningOfSix(t, nil)
+	e.must(hands([]string{"u1", "u2", "u3"}), closeEvening, mergeSeats)
+	e.wantTotals(3, 3, 0)
+
+	e.must(cameFor("u1", eventv1.Choice_CHOICE_AGAINST))
+	e.wantTotals(3, 2, 0)
+}
+
+func TestShowOfHandsKeepsTheOnlyIDThatVoted(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1", "u2"), "p1", "u2")
+	e.must(hands(nil), closeEvening, mergeSeats)
+	e.wantAttendees("p1", "u1")
+	e.wantJudged("p1", "u2")
 }
 
 func TestDuplicateStaysIfTheQuorumNeededIt(t *testing.T) {

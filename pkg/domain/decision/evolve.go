@@ -93,8 +93,10 @@ func evolveFact(s *State, f decider.Fact) {
 		s.foldArrival(e.ElectorJoined, f)
 	case *eventv1.Event_ElectorMerged:
 		s.foldMerge(e.ElectorMerged)
+		s.recountHands()
 	case *eventv1.Event_ElectorSplit:
 		s.foldUnmerge(e.ElectorSplit.Participant)
+		s.recountHands()
 	case *eventv1.Event_CapacityNoted:
 		s.foldAffiliation(e.CapacityNoted, f)
 	case *eventv1.Event_SidesAdded:

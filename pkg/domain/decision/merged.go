@@ -14,7 +14,7 @@ import (
 // This file ensures that a person who joined twice, and so has two participant ids, gets only one vote
 // (docs/rules/ownership.md, section 8). The initiative records that the second (duplicate) id was merged into the
 // first. An open vote copies the merge into its own events with its next command, as it does with attendance. A closed
-// vote keeps its count, while an outcome without a vote follows until its minutes are approved.
+// formal vote keeps its count, while a show of hands and an outcome without a vote follow until their minutes are approved.
 //
 //	ElectorMerged  removes the second participant; one of two ballots counts, and the person can choose the other
 //	ElectorSplit   restores electors and ballots, except for ballots cast since the merge
@@ -112,10 +112,13 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 	return events
 }
 
-// FollowMerges returns the events that bring a closed outcome without a vote up to date with the group's merges. It
+// FollowMerges returns the events that bring a closed outcome of the notebook up to date with the group's merges. It
 // keeps both ids of a person if its quorum needed them. One that counted hidden sides always does, because the choice
 // would tell members about those.
 func (s *State) FollowMerges(room Room) []*eventv1.Event {
+	if s.hasCountedHands() {
+		return s.followMergesOfHands(room)
+	}
 	if !s.followsPeople() || s.countsAllSides() {
 		return nil
 	}
@@ -125,6 +128,44 @@ func (s *State) FollowMerges(room Room) []*eventv1.Event {
 		return nil
 	}
 	return events
+}
+
+func (s *State) hasCountedHands() bool {
+	return s.Phase == Closed && s.ShowOfHands && len(s.Ballots) > 0
+}
+
+// followMergesOfHands takes away the second ballot of a person who was counted twice. A merge leaves no mark, so it must
+// not change the result, the count of a side, or a ballot in dispute.
+func (s *State) followMergesOfHands(room Room) []*eventv1.Event {
+	if CountsSides(s.Charter.GetRule()) || len(s.Disputes) > 0 {
+		return nil
+	}
+
+	room.Merged = maps.Clone(room.Merged)
+	maps.DeleteFunc(room.Merged, func(duplicate, first string) bool {
+		_, duplicateVoted := s.Ballots[duplicate]
+		_, firstVoted := s.Ballots[first]
+		return s.mergeTarget(duplicate) == "" && (!duplicateVoted || !firstVoted)
+	})
+
+	events := s.mergeEvents(s.asCounted(room), timestamppb.New(s.ClosedAt))
+	if len(events) == 0 {
+		return nil
+	}
+	if result := s.withEvents(events, room).count(); result.Outcome != s.Outcome || result.Reason != s.OutcomeReason {
+		return nil
+	}
+	return events
+}
+
+// recountHands follows a merge or a split. Outsiders lose changed totals, because the difference is one person's ballot.
+func (s *State) recountHands() {
+	if !s.hasCountedHands() {
+		return
+	}
+	if tally := s.count().Tally.message(); !proto.Equal(tally, s.Tally) {
+		s.Tally, s.CorrectedTotals = tally, eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
+	}
 }
 
 // earlierMerges returns the facts that tell an outcome which seats of its meeting are duplicates. They precede the
@@ -262,7 +303,9 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 	s.renameInActs(mergeRecord.duplicate, originalID)
 
 	countedBallot, setAsideBallot := s.ballotAfterMerge(mergeRecord.original, mergeRecord.duplicate)
-	mergeRecord.Other = setAsideBallot
+	if s.Phase != Closed { // she can choose it only while voting is open
+		mergeRecord.Other = setAsideBallot
+	}
 	s.setOrDeleteBallot(originalID, countedBallot, mergeRecord.original.voted || mergeRecord.duplicate.voted)
 	delete(s.Ballots, duplicateID)
 
@@ -280,12 +323,14 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 // both voted and their ballots differ, it also returns the ballot that loses.
 //
 // A ballot cast while signed in wins over one entered by another person. Next, under consent or consensus, an objection
-// wins. Otherwise the original participant's ballot wins. The order is fixed so that the facilitator who merges the
-// participants cannot choose the ballot.
+// wins, and in a show of hands a raised hand wins over a yes, which the note-taker only assumed. Otherwise the original
+// participant's ballot wins. The order is fixed so that the facilitator who merges the participants cannot choose the
+// ballot.
 func (s *State) ballotAfterMerge(original, duplicate voterState) (counted Ballot, setAside *Ballot) {
 	originalIDBallot, duplicateBallot := original.ballot, duplicate.ballot
 	duplicateBallot.As = cmp.Or(duplicateBallot.As, duplicate.participant)
 	duplicateIsObjection := s.usesConsentRule() && duplicateBallot.Choice == eventv1.Choice_CHOICE_AGAINST
+	originalIsAssumed := s.ShowOfHands && originalIDBallot.Choice == eventv1.Choice_CHOICE_FOR
 
 	switch {
 	case !duplicate.voted:
@@ -296,7 +341,7 @@ func (s *State) ballotAfterMerge(original, duplicate voterState) (counted Ballot
 		return originalIDBallot, nil
 	case duplicateBallot.SignedIn() && !originalIDBallot.SignedIn():
 		return duplicateBallot, &originalIDBallot
-	case duplicateBallot.SignedIn() == originalIDBallot.SignedIn() && duplicateIsObjection:
+	case duplicateBallot.SignedIn() == originalIDBallot.SignedIn() && (duplicateIsObjection || originalIsAssumed):
 		return duplicateBallot, &originalIDBallot
 	}
 

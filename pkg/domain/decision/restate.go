@@ -73,6 +73,12 @@ func (s *State) CorrectPresence(
 		return nil, decider.Refuse("decision/ballot-without-choice", "participant", participant)
 	case !wasThere:
 		wanted.people = append(wanted.people, room.canonicalID(participant))
+	case hands != nil && presence.Choice != eventv1.Choice_CHOICE_UNSPECIFIED: // a second seat would count in favour
+		kept := wanted.people[slices.IndexFunc(wanted.people, isHer)]
+		if first := room.canonicalID(participant); slices.Contains(wanted.people, first) {
+			kept = first
+		}
+		wanted.people = slices.DeleteFunc(wanted.people, func(id string) bool { return isHer(id) && id != kept })
 	}
 	if hands != nil && (!presence.Present || presence.Choice != eventv1.Choice_CHOICE_UNSPECIFIED) {
 		hands.Against, hands.Abstaining = slices.DeleteFunc(hands.Against, isHer), slices.DeleteFunc(hands.Abstaining, isHer)
