@@ -280,6 +280,9 @@ func TestPastVoteRefusesWhatCannotBeTrue(t *testing.T) {
 		m.submit(c.id, changes, http.StatusUnprocessableEntity, c.want)
 	}
 
+	tooLong := url.Values{"wording": {strings.Repeat("a", 20_001)}}
+	m.submit("totals", tooLong, http.StatusBadRequest, "Please correct this: The text", "!.json:")
+
 	m.send(m.marta, m.showOfHands("Andiamo al lago.", "Ada"))
 	form := url.Values{"command": {NewID()}, "do": {"remove-past"}, "text": {"Non mi piace."}}
 	m.devices["Ada"].ExpectPage(pastFormAddress("totals"), form, http.StatusForbidden, "only by a facilitator", "!Save the correction")

@@ -49,6 +49,11 @@ func (p Problem) Text(lang string) string {
 	return position + ": " + p.Sentence(lang)
 }
 
+var positionPattern = regexp.MustCompile(`(?m)^[^:\n]*:\d+:\d+(?: \S+)?: `)
+
+// WithoutPositions leaves only the sentences in a result of Text, for a reader who never saw the file.
+func WithoutPositions(text string) string { return positionPattern.ReplaceAllString(text, "") }
+
 // variantSeparator joins a problem code and an argument name in the catalogue key of a more specific message. For
 // example, "minutes/unknown-key~near" is used if the problem has the argument "near".
 const variantSeparator = "~"

@@ -1,8 +1,10 @@
 package site
 
 import (
+	"errors"
 	"fmt"
 
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/formats/minutesfile"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -34,7 +36,16 @@ func CorrectWithFile(r *Request, file *minutesfile.File, reason string) (*comman
 	if err != nil {
 		return nil, err
 	}
-	return rpc.ImportMinutes.Call(r.Context(), r.API, &apiv1.ImportMinutesRequest{
+
+	receipt, err := rpc.ImportMinutes.Call(r.Context(), r.API, &apiv1.ImportMinutesRequest{
 		Name: r.Say("page/minutes") + ".json", File: encoded, Because: reason, Replace: true,
 	})
+	if refusal, ok := errors.AsType[*decider.Refusal](err); ok && refusal.Code == "minutes/refused" {
+		for _, args := range []map[string]string{refusal.Args, refusal.Told} {
+			for name, problems := range args {
+				args[name] = minutesfile.WithoutPositions(problems)
+			}
+		}
+	}
+	return receipt, err
 }
