@@ -37,6 +37,12 @@ func readChosenDecision(lines, voters []string) *apiv1.ReadDocumentResponse {
 	}
 	setVotes(decision, found, p)
 
+	if len(findChoiceWords(p)) > 1 { // one alone may be no vote: "a favore di Emergency"
+		for _, name := range found.unlisted {
+			b.suggestPeopleIn(sentence{line: 1, text: name})
+		}
+	}
+
 	b.draft.Items = []*apiv1.GuessedItem{{Line: 1, Decisions: []*apiv1.GuessedDecision{decision}}}
 	return b.draft
 }

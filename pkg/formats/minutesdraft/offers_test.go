@@ -58,3 +58,28 @@ func chosenPeople(t *testing.T, text string) *apiv1.ReadDocumentResponse {
 	}
 	return parsed
 }
+
+func TestChosenDecisionOffersItsUnlistedVoters(t *testing.T) {
+	t.Parallel()
+
+	for text, want := range map[string]string{
+		"Favorevoli: Ada Riva, Leo Conti. Contrari: Ugo Neri.": "Leo Conti, Ugo Neri",
+		"Favorevoli: Ada Riva. Contrari: nessuno.":             "",
+		"Si decide una raccolta a favore di Emergency.":        "",
+	} {
+		parsed, err := minutesdraft.Answer(&apiv1.ReadDocumentRequest{
+			Text: text, ReadAs: apiv1.Suggestion_SUGGESTION_DECISION, Voters: []string{"Ada Riva"},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var names []string
+		for _, unused := range parsed.Unused {
+			names = append(names, unused.Words)
+		}
+		if got := strings.Join(names, ", "); got != want {
+			t.Errorf("people offered in %q = %q, want %q", text, got, want)
+		}
+	}
+}

@@ -33,6 +33,8 @@ type votes struct {
 	votersByChoice map[eventv1.Choice][]int // the voters of each choice, as indexes into the draft's people
 	// unclear is set if the text has two numbers for one choice, or a voter who is in no attendance list.
 	unclear bool
+	// unlisted has the names of the voters who are in no attendance list.
+	unlisted []string
 }
 
 func newVotes() votes {
@@ -74,7 +76,7 @@ func (v *votes) merge(other votes) {
 	for choice, people := range other.votersByChoice {
 		v.votersByChoice[choice] = append(v.votersByChoice[choice], people...)
 	}
-	v.unclear = v.unclear || other.unclear
+	v.unclear, v.unlisted = v.unclear || other.unclear, append(v.unlisted, other.unlisted...)
 }
 
 func (v votes) ballots() (ballots []*apiv1.GuessedBallot) {
@@ -364,7 +366,7 @@ func (v *votes) readVoters(choice eventv1.Choice, list string, people *roster) {
 		if index, ok := people.find(name); ok {
 			v.votersByChoice[choice] = append(v.votersByChoice[choice], index)
 		} else if name != "" && !voteFillers[strings.ToLower(name)] {
-			v.unclear = true
+			v.unclear, v.unlisted = true, append(v.unlisted, name)
 		}
 	}
 }

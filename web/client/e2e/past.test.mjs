@@ -123,7 +123,7 @@ La consulta esprime all'unanimità parere favorevole. La scelta spetta al dirett
   await page.route("**/ReadDocument", (route) => line.promise.then(() => route.continue()), { times: 1 });
   await button(page, /^Lo chiediamo/).click();
   await button(page, "Registra l'incontro").click();
-  await page.getByRole("link", { name: /sta ancora leggendo/ }).waitFor();
+  await page.getByRole("link", { name: /stava ancora leggendo/ }).waitFor();
   line.resolve();
   await rowOf(page, "La consulta esprime").waitFor();
   await button(page, "Registra l'incontro").click();
@@ -480,7 +480,8 @@ Si decide all'unanimità di andare al mare.`);
   await kind("Lo decidiamo noi", "Si decide").click();
   await confirmAll(page);
   await button(page, "Registra l'incontro").click();
-  await page.getByRole("link", { name: /è nel gruppo oggi/ }).waitFor();
+  await page.getByRole("link", { name: /è nel gruppo oggi/ }).click();
+  await page.locator("#past-today:focus").waitFor();
   await button(page.locator("#past-today"), "Cleo Fossa").click();
   await page.getByText(/Non più nel gruppo: .?Alba Rupe.*Berto Riva/).waitFor();
   await look("past-former");
@@ -550,4 +551,21 @@ test("a recorded vote keeps its totals when its text is tidied, and can be recou
   await page.getByLabel("Perché la togli?").fill("Era di un altro incontro.");
   await button(page, "Sì, togli la decisione").click();
   await becomes(async () => (await votes()).length, 0);
+});
+
+test("votes by name wait for the attendance", async () => {
+  await begin(`Verbale del 9 luglio 2026
+Presenti: Lidia Monte, Piero Valle, Ugo Prato, la Caposala
+
+1. Corso
+Si approva il corso di cucina. Favorevoli: Lidia Monte, Piero Valle. Contrari: Ugo Prato.`);
+  await kind("Lo decidiamo noi", "Si approva").click();
+  await page.getByRole("alert").getByText("Prima segna chi c'era").waitFor();
+
+  await button(page, /^C'erano: Lidia Monte/).click();
+  await button(page, /^Togli: la Caposala/).click();
+  await kind("Lo decidiamo noi", "Si approva").click();
+  await rowOf(page, "corso di cucina").waitFor();
+  await confirmAll(page);
+  assert.deepEqual(ballots(await finish()).sort(), ["against", "for", "for"]);
 });

@@ -156,7 +156,7 @@ export function keepLong(event: Event): void {
 // focusOn brings somebody to a field: a control, or the first choice of several.
 export function focusOn(id: string): void {
   const e = document.getElementById(id);
-  (e?.matches("fieldset") ? e.querySelector<HTMLElement>("input") : e)?.focus();
+  (e?.matches("fieldset") ? e.querySelector<HTMLElement>("input") ?? e : e)?.focus();
 }
 
 // Refused says why something that was sent was not accepted, and is heard at once.

@@ -6,7 +6,7 @@ import type { Draft } from "./draft";
 import { withAnswer } from "./kind";
 import { type Decided, type Unused, knownIn } from "./meeting";
 import { decisionOf, read } from "./read";
-import { type Presence, peopleIn, piecesOf, unreadIn, withDecision, withPeople } from "./sentence";
+import { type Presence, peopleIn, piecesOf, suggestedLists, unreadIn, withDecision, withPeople } from "./sentence";
 import { withoutMark } from "./wording";
 
 let readings = 0;
@@ -27,13 +27,17 @@ async function parse({ workspace, view }: Draft, request: ReadDocumentRequestJso
 export async function takeDecision(draft: Draft, passage: Unused, answer?: Partial<Decided>): Promise<void> {
   const { m, terms } = draft;
   const voters = m.people.filter((p) => !p.away || p.proxy);
-  const { items } = await parse(draft, {
+  const { items, unused: unlistedVoters = [] } = await parse(draft, {
     readAs: "SUGGESTION_DECISION",
     text: piecesOf(passage)
       .map((piece) => withoutMark(piece.words))
       .join("\n"),
     voters: voters.map((p) => p.name),
   });
+
+  // Votes are read only once, so those of people who are yet to be marked would be lost.
+  const isAttendanceOpen = voters.length === 0 || suggestedLists(m).length > 0;
+  if (unlistedVoters.length > 0 && isAttendanceOpen) throw new Refusal({ key: "web/past-attendance-first" });
 
   const found = { ...decisionOf(items?.[0]?.decisions?.[0] ?? {}, voters), line: passage.line };
   const decision = answer ? withAnswer(found, answer, terms) : found;
