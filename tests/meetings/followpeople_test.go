@@ -87,6 +87,19 @@ func TestNamesakeMergedAfterTheCloseIsOnePerson(t *testing.T) {
 	}
 }
 
+func TestDraftMinutesCountTheHandsOfAMergedPersonOnce(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, minutes := e.devices["Marta"], "/w/"+DSM+"/s/"+notedSession+"/minutes?lang=it"
+	e.send(marta, e.showOfHands("Andiamo al lago.", "Mino"), &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	marta.ExpectPage(minutes, nil, http.StatusOK, "Favorevoli 4, contrari 1")
+
+	MustCallAs[apiv1.MergeSeatsResponse](marta,
+		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: e.ids["Ada"], With: e.ids["Mino"]})
+	marta.ExpectPage(minutes, nil, http.StatusOK, "Favorevoli 3, contrari 1")
+}
+
 func TestApprovedMinutesKeepTheNumbersOfAMergedNamesake(t *testing.T) {
 	t.Parallel()
 
