@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -62,7 +63,8 @@ func (q *Queries) listPage(
 
 	resp, err := q.list(ctx, reader, req, page)
 	if err == nil && req.PageSize == 0 && resp.NextPageToken != "" {
-		return nil, decider.Refuse("query/needs-pages")
+		return nil, decider.Refuse("query/needs-pages",
+			"found", strconv.Itoa(len(resp.Decisions)), "most", strconv.Itoa(bus.MaxPayload>>20))
 	}
 	return resp, err
 }
