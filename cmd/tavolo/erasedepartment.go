@@ -92,15 +92,15 @@ func (c *eraseDepartmentCmd) checkFolder() error {
 		}
 	}
 
-	if c.sharesBackupsWithOriginal() {
+	if c.mayBeCopy() {
 		return decider.Refuse("folder/erasure-in-copy", "folder", c.Data)
 	}
 	return node.Options{Dir: c.Data, Version: version}.CheckVersion()
 }
 
-// sharesBackupsWithOriginal reports whether the folder was copied by hand. It would write to the original's second list
-// of erasures, and the original's next start would erase the department too.
-func (c *eraseDepartmentCmd) sharesBackupsWithOriginal() bool {
+// mayBeCopy reports whether the folder may have been copied by hand since the last backup. A copy would write to the
+// original's second list of erasures, and the original's next start would erase the department too.
+func (c *eraseDepartmentCmd) mayBeCopy() bool {
 	folders := monitor.ReadBackupFolders(c.Data)
 	if folders.KeysDir == "" || monitor.IsAway(c.Data) {
 		return false
@@ -108,14 +108,14 @@ func (c *eraseDepartmentCmd) sharesBackupsWithOriginal() bool {
 
 	manifest := datadir.ReadManifest(filepath.Join(c.Data, datadir.LogFolder, datadir.ManifestFile))
 	isFreshCopy := manifest != nil && manifest.FileIdentity != "" && !manifest.IsOriginal()
-	return isFreshCopy || hasOtherKeys(folders.Source, c.Data)
+	return isFreshCopy || !isSameFolder(folders.Source, c.Data)
 }
 
-// hasOtherKeys reports whether source is still a data folder, and is not dir under another name.
-func hasOtherKeys(source, dir string) bool {
+// isSameFolder is false for an empty source, because a backup of version 1 does not name its source.
+func isSameFolder(source, dir string) bool {
 	original, missing := os.Stat(filepath.Join(source, datadir.KeysPart))
 	own, err := os.Stat(filepath.Join(dir, datadir.KeysPart))
-	return source != "" && missing == nil && err == nil && !os.SameFile(original, own)
+	return source != "" && missing == nil && err == nil && os.SameFile(original, own)
 }
 
 // checkDepartment accepts an erased department, so that the operator can repeat an interrupted command.

@@ -403,6 +403,15 @@ func TestEraseDepartment_RefusalsChangeNothing(t *testing.T) {
 	StartServer(t, node.Options{Dir: copied}).Stop()
 	expectRefusal("folder/erasure-in-copy", trialID, "--confirm", trialID, "--data", copied)
 
+	moved := filepath.Join(t.TempDir(), "moved")
+	if err := os.Rename(d.data, moved); err != nil {
+		t.Fatal(err)
+	}
+	expectRefusal("folder/erasure-in-copy", trialID, "--confirm", trialID, "--data", copied)
+	if err := os.Rename(moved, d.data); err != nil {
+		t.Fatal(err)
+	}
+
 	replaced := filepath.Join(d.data, monitor.ReplacedPrefix+"earlier")
 	if err := os.Mkdir(replaced, 0o700); err != nil {
 		t.Fatal(err)
