@@ -3996,8 +3996,8 @@ func (x *ElectorJoined) GetRoomAsOf() uint64 {
 
 // ElectorMerged merges two lines of the electorate, because the two participants are one person with one vote. The
 // ledger records it with the first command on an open vote after SeatsMerged. An outcome that one commit records whole
-// has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An agreement or an
-// outside decision also gets it after its close, dated at the decision, until the minutes are approved.
+// has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An agreement, an
+// outside decision or a show of hands also gets it after its close, dated at the decision, until the minutes are approved.
 type ElectorMerged struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Pseudonym of the participant who joined later. Their line is removed.

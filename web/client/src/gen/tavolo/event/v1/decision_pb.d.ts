@@ -1284,8 +1284,8 @@ export declare type ElectorJoinedJson = {
 /**
  * ElectorMerged merges two lines of the electorate, because the two participants are one person with one vote. The
  * ledger records it with the first command on an open vote after SeatsMerged. An outcome that one commit records whole
- * has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An agreement or an
- * outside decision also gets it after its close, dated at the decision, until the minutes are approved.
+ * has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An agreement, an
+ * outside decision or a show of hands also gets it after its close, dated at the decision, until the minutes are approved.
  *
  * @generated from message tavolo.event.v1.ElectorMerged
  */
