@@ -21,6 +21,7 @@ var sourcesByLimit = map[string][]string{
 	"the values in a request or form":  {"services/gateway/edge.MaxBodyValues"},
 	"the requests of a device":         {"services/gateway/edge.DevicePerSecond"},
 	"a response":                       {"pkg/bus.MaxResponse"},
+	"`ListRoles` without `pageSize`":   {"pkg/bus.MaxPayload"},
 	"the sockets of a device":          {"services/gateway/live.PerDevice"},
 	"the topics of a socket":           {"services/gateway/live.maxSubscriptions"},
 	"a part of an id":                  {"pkg/domain/aggregate.maxPartLength"},
