@@ -3,6 +3,7 @@ package apiclient
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"connectrpc.com/connect"
 
@@ -26,12 +27,18 @@ func (c Client) Sides(ctx context.Context, decisions []*apiv1.DecisionRoles) (ma
 		if err != nil && connect.CodeOf(err) != connect.CodePermissionDenied {
 			return nil, err
 		}
-		for _, member := range group.GetParticipants() {
-			if isForEvaluator := member.Number != 0; !isForEvaluator {
-				sides[member.Participant] = cmp.Or(member.Constituency, "undeclared")
-			}
+		if !slices.ContainsFunc(group.GetParticipants(), mayShowSide) {
+			continue
+		}
+		for _, member := range group.Participants {
+			sides[member.Participant] = cmp.Or(member.Constituency, "undeclared")
 		}
 	}
 
 	return sides, nil
+}
+
+// mayShowSide is false of a member as an evaluator reads her, with a number and without a side.
+func mayShowSide(member *apiv1.ParticipantView) bool {
+	return member.Number == 0 || member.Constituency != ""
 }

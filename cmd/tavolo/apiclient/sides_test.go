@@ -21,15 +21,20 @@ func (g oneGroup) GetInitiative(context.Context, *apiv1.GetInitiativeRequest) (*
 func TestSides_HiddenSideIsNotUndeclared(t *testing.T) {
 	t.Parallel()
 
-	client := Client{Queries: oneGroup{members: []*apiv1.ParticipantView{
-		{Participant: "declared", Constituency: "user"}, {Participant: "silent"}, {Participant: "alias", Number: 4821},
-	}}}
-	got, err := client.Sides(t.Context(), []*apiv1.DecisionRoles{{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if d := cmp.Diff(map[string]string{"declared": "user", "silent": "undeclared"}, got); d != "" {
-		t.Errorf("Sides (-want +got):\n%s", d)
+	for reader, test := range map[string]struct {
+		members []*apiv1.ParticipantView
+		want    map[string]string
+	}{
+		"facilitator": {[]*apiv1.ParticipantView{{Participant: "silent"}}, map[string]string{"silent": "undeclared"}},
+		"evaluator":   {[]*apiv1.ParticipantView{{Participant: "alias", Number: 4821}}, map[string]string{}},
+		"command without a server": {
+			[]*apiv1.ParticipantView{{Participant: "declared", Number: 17, Constituency: "user"}, {Participant: "silent", Number: 52}},
+			map[string]string{"declared": "user", "silent": "undeclared"},
+		},
+	} {
+		got, err := Client{Queries: oneGroup{members: test.members}}.Sides(t.Context(), []*apiv1.DecisionRoles{{}})
+		if d := cmp.Diff(test.want, got); err != nil || d != "" {
+			t.Errorf("Sides for the %s: %v (-want +got):\n%s", reader, err, d)
+		}
 	}
 }
