@@ -100,6 +100,27 @@ func TestDraftMinutesCountTheHandsOfAMergedPersonOnce(t *testing.T) {
 	marta.ExpectPage(minutes, nil, http.StatusOK, "Favorevoli 3, contrari 1")
 }
 
+func TestFollowersLearnThatAMergeChangedTheHands(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	awaitEntry := func(kind string) {
+		t.Helper()
+		Until(t, "the feed has an entry "+kind, func() bool {
+			_, entries := e.server.Get("", "/public/entries.json?after=0")
+			return strings.Contains(string(entries), kind)
+		})
+	}
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(marta, e.showOfHands("Andiamo al lago.", "Mino"), &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	awaitEntry("ENTRY_KIND_RECORDED")
+
+	MustCallAs[apiv1.MergeSeatsResponse](marta,
+		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: e.ids["Ada"], With: e.ids["Mino"]})
+	awaitEntry("ENTRY_KIND_CORRECTED")
+}
+
 func TestApprovedMinutesKeepTheNumbersOfAMergedNamesake(t *testing.T) {
 	t.Parallel()
 

@@ -116,7 +116,7 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 // keeps both ids of a person if its quorum needed them. One that counted hidden sides always does, because the choice
 // would tell members about those.
 func (s *State) FollowMerges(room Room) []*eventv1.Event {
-	if s.hasCountedHands() {
+	if s.HasCountedHands() {
 		return s.followMergesOfHands(room)
 	}
 	if !s.followsPeople() || s.countsAllSides() {
@@ -130,7 +130,8 @@ func (s *State) FollowMerges(room Room) []*eventv1.Event {
 	return events
 }
 
-func (s *State) hasCountedHands() bool {
+// HasCountedHands reports whether the outcome is a closed show of hands with ballots.
+func (s *State) HasCountedHands() bool {
 	return s.Phase == Closed && s.ShowOfHands && len(s.Ballots) > 0
 }
 
@@ -160,7 +161,7 @@ func (s *State) followMergesOfHands(room Room) []*eventv1.Event {
 
 // recountHands follows a merge or a split. Outsiders lose changed totals, because the difference is one person's ballot.
 func (s *State) recountHands() {
-	if !s.hasCountedHands() {
+	if !s.HasCountedHands() {
 		return
 	}
 	if tally := s.count().Tally.message(); !proto.Equal(tally, s.Tally) {

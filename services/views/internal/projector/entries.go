@@ -79,7 +79,7 @@ func (b *batch) writeDecisionEntry(
 	case isStep, kind == noEntry && changesSending:
 		kind = noEntry
 		isStep = true
-	case kind == noEntry && announcesAbsence(commit, agg.Decision):
+	case kind == noEntry && (announcesAbsence(commit, agg.Decision) || announcesRecount(commit, agg.Decision)):
 		kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
 	case kind == noEntry:
 		return nil
