@@ -329,13 +329,8 @@ func TestAdministratorErasesAHarmfulWording(t *testing.T) {
 	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold", "zznew", "[erased]")
 }
 
-func TestImportRevivesNoErasedWordingOfAStruckDecision(t *testing.T) {
-	t.Parallel()
-
-	r := openWordingRecord(t, "Incontro", "Punto")
-	r.operator.SendAll(agreeOn(firstOutcome, "Si chiude zzold."), closeWordingSession)
-	oldFile := r.minutesFile()
-	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: firstOutcome, Reason: ClearText("Errore")})
+func (r *wordingRecord) eraseOldWording() {
+	r.T.Helper()
 
 	forget := &commandv1.ForgetWording{Workspace: DSM, Initiative: Orari, Reason: ClearText("Chiesto")}
 	listing := &apiv1.ListWordingsRequest{Workspace: DSM, Initiative: Orari, OfSession: wordingSession}
@@ -345,12 +340,57 @@ func TestImportRevivesNoErasedWordingOfAStruckDecision(t *testing.T) {
 		}
 	}
 	r.operator.SendAll(forget)
+}
 
-	code := r.operator.Call(&apiv1.ImportMinutesRequest{File: []byte(oldFile)}, &commandv1.Receipt{})
+func (r *wordingRecord) expectRefusedImport(t *testing.T, file string) {
+	t.Helper()
+
+	code := r.operator.Call(&apiv1.ImportMinutesRequest{File: []byte(file), Because: "Errore"}, &commandv1.Receipt{})
 	ExpectCode(t, "the file from before the erasure", code, "minutes/refused")
+}
+
+func TestImportRevivesNoErasedWordingOfAStruckDecision(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	r.operator.SendAll(agreeOn(firstOutcome, "Si chiude zzold."), closeWordingSession)
+	oldFile := r.minutesFile()
+	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: firstOutcome, Reason: ClearText("Errore")})
+	r.eraseOldWording()
+
+	r.expectRefusedImport(t, oldFile)
 	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold")
 
 	r.importMinutes(strings.Replace(oldFile, "Si chiude zzold.", "[erased]", 1))
+}
+
+func TestImportRevivesNoErasedNameInAStruckDecision(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	ugo := r.operator.AddByName("Ugo Zzferri", "user")
+	r.operator.SendAll(agreeOn(firstOutcome, "Ugo Zzferri tiene le chiavi."), closeWordingSession)
+	oldFile := strings.Replace(r.minutesFile(), "[…] tiene", "Ugo Zzferri tiene", 1)
+	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: firstOutcome, Reason: ClearText("Errore")})
+	r.erase(ugo)
+
+	r.expectRefusedImport(t, oldFile)
+	r.importMinutes(strings.Replace(oldFile, "Ugo Zzferri tiene", "[…] tiene", 1))
+	ExpectTexts(t, "the minutes file", r.minutesFile(), "!Zzferri", "tiene le chiavi")
+}
+
+func TestImportRevertsNoWordingToAnErasedOne(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	r.operator.SendAll(agreeOn(firstOutcome, "Si chiude zzold."), closeWordingSession)
+	oldFile := r.minutesFile()
+	r.operator.SendAll(&apiv1.ImportMinutesRequest{File: []byte(strings.Replace(oldFile, "zzold", "zznew", 1)), Because: "Errore"})
+	r.eraseOldWording()
+
+	r.expectRefusedImport(t, oldFile)
+	r.importMinutes(r.minutesFile())
+	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold", "zznew")
 }
 
 func TestForgetWordingDestroysOnlyTheGroupsWordings(t *testing.T) {

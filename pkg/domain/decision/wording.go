@@ -83,6 +83,16 @@ func (s *State) StruckTexts() (texts []decider.Words) {
 	return texts
 }
 
+// EarlierQuestions returns the questions that were replaced, corrected or struck.
+func (s *State) EarlierQuestions() (questions []decider.Words) {
+	for _, text := range s.outdatedTexts {
+		if text.Field == "question" {
+			questions = append(questions, text.Words)
+		}
+	}
+	return questions
+}
+
 func indexOfText(texts []slottedText, text decider.Words) int {
 	return slices.IndexFunc(texts, func(t slottedText) bool { return bytes.Equal(t.Sealed.KeyId, text.Sealed.GetKeyId()) })
 }

@@ -65,8 +65,8 @@ type Recorded struct {
 	// NotExported lists the local ids (such as "d1") of the decisions that are not closed, or were reworded. Exports omit
 	// these decisions, so an import must not delete them when they are missing from a file.
 	NotExported []string
-	// ErasedInStruck counts the erased texts of the struck decisions, which Session lacks, by their local ids.
-	ErasedInStruck map[string]int
+	// PastErasures has the erasures in struck and replaced texts, which Session lacks.
+	PastErasures PastErasures
 	// Unsaid marks redacted texts: contributions that were withdrawn, hidden, or withheld by their author. It maps an
 	// item id to indexes of contributions. An import does not change these texts.
 	Unsaid map[string][]int

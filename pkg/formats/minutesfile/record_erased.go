@@ -105,38 +105,3 @@ func elementID(list reflect.Value, i int) string {
 	}
 	return strconv.Itoa(i)
 }
-
-// ErasedInStruck returns the value for Recorded.ErasedInStruck.
-func (r *Record) ErasedInStruck(decrypt Open) map[string]int {
-	counts := map[string]int{}
-	for _, d := range r.Decisions {
-		for _, text := range d.StruckTexts() {
-			if placeholder.IsErased(decrypt(text)) {
-				counts[localIDOf(d.ID)]++
-			}
-		}
-	}
-	return counts
-}
-
-// revivedErasures finds the struck decisions that f would record again with a text that was erased. An export of
-// approved minutes can have such a decision, but with the notes in place of those texts.
-func revivedErasures(f *File, recorded *Recorded) (problems Problems) {
-	for i, item := range f.Items {
-		for j, d := range item.Decisions {
-			if erased := recorded.ErasedInStruck[d.ID]; erased > 0 && countErasedTexts(d) < erased {
-				problems = append(problems, f.problemAt(f.DecisionPath(i, j)+".id", "minutes/erased-decision"))
-			}
-		}
-	}
-	return problems
-}
-
-func countErasedTexts(d Decision) (count int) {
-	for _, text := range decisionCodec.write(&d).texts() {
-		if placeholder.IsErased(text.value) {
-			count++
-		}
-	}
-	return count
-}

@@ -43,7 +43,7 @@ type loggedStateJSON struct {
 	AppliedCharters map[string]appliedCharter        `json:",omitempty"`
 	SecretOutcomes  map[string]Outcome               `json:",omitempty"`
 	Overruling      map[string]Outcome               `json:",omitempty"`
-	ErasedInStruck  map[string]int                   `json:",omitempty"`
+	PastErasures    PastErasures                     `json:",omitzero"`
 }
 
 // MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields
@@ -56,7 +56,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
 		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes, Replaced: r.replacedDescriptions,
 		FormerGroups: r.formerGroups, AppliedCharters: r.appliedCharters, OutdatedNames: r.outdatedNames,
-		SecretOutcomes: r.SecretOutcomes, Overruling: r.OverrulingOutcomes, ErasedInStruck: r.ErasedInStruck,
+		SecretOutcomes: r.SecretOutcomes, Overruling: r.OverrulingOutcomes, PastErasures: r.PastErasures,
 	}
 
 	if r.Session != nil {
@@ -86,7 +86,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames, MarkedTexts: state.MarkedTexts,
 		MarkedNotes: state.MarkedNotes, replacedDescriptions: state.Replaced,
 		formerGroups: state.FormerGroups, appliedCharters: state.AppliedCharters, outdatedNames: state.OutdatedNames,
-		SecretOutcomes: state.SecretOutcomes, OverrulingOutcomes: state.Overruling, ErasedInStruck: state.ErasedInStruck,
+		SecretOutcomes: state.SecretOutcomes, OverrulingOutcomes: state.Overruling, PastErasures: state.PastErasures,
 	}
 
 	if len(state.Session) == 0 {

@@ -110,7 +110,7 @@ func getRecorded(
 	decrypter := ws.Decrypter()
 	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		existing = aggregates.Recorded(decrypt)
-		existing.ErasedInStruck = aggregates.ErasedInStruck(decrypt)
+		existing.PastErasures = aggregates.PastErasures(decrypt, ws.IsErased)
 		if approved != nil {
 			existing.AsApproved = approved.Recorded(decrypt)
 		}

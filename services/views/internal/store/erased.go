@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"sync"
 
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/privacy/audience"
 	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -33,15 +34,20 @@ func (e *erasedKeys) add(ids [][]byte) {
 	}
 }
 
+// IsErased reports whether an administrator has erased a text. A key can also be gone for other reasons.
+func (w *Workspace) IsErased(text decider.Words) bool {
+	_, isListed := w.Current().database.erased.ids.Load(string(text.Sealed.GetKeyId()))
+	return isListed
+}
+
 // readsAsErased holds for every reader if an administrator has erased a text, and for any question without its key. That
 // was taken back, or erased after the backup from which the record was restored. For the group it holds for all prose
 // without its key, except notes and passages, which are put together later and have gaps of their own.
 func (d *Decrypter) readsAsErased(
 	ctx context.Context, sealed *peoplev1.SealedWords, opened *peoplev1.OpenedWords, origins origins,
 ) (bool, error) {
-	_, isListed := d.ws.Current().database.erased.ids.Load(string(sealed.Sealed.KeyId))
 	switch {
-	case isListed, opened.Gone && sealed.Field == "question":
+	case d.ws.IsErased(decider.Words{Sealed: sealed.Sealed}), opened.Gone && sealed.Field == "question":
 		return true, nil
 	case !opened.Gone || !isProse(sealed.Field) || !d.reader.MarksErasures():
 		return false, nil
