@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bufio"
+	"cmp"
 	"context"
 
 	"tavolo/cmd/tavolo/apiclient"
@@ -47,5 +49,7 @@ func (f *rolesFormatFlag) print(t *terminal.Terminal, output rolesOutput, hint s
 	if f.Format == "words" {
 		return printer.RolesInWords(t.Out, output.roles.Decisions, output.sides, hint)
 	}
-	return printer.Roles(t.Out, f.Format, output.roles)
+
+	out := bufio.NewWriter(t.Out) // a table writes each cell and each padding by itself
+	return cmp.Or(printer.Roles(out, f.Format, output.roles), out.Flush())
 }
