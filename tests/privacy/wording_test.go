@@ -393,6 +393,25 @@ func TestImportRevertsNoWordingToAnErasedOne(t *testing.T) {
 	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold", "zznew")
 }
 
+func TestImportBringsNoFormerNameBack(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	r.operator.SendAll(agreeOn(firstOutcome, "Si chiude."), closeWordingSession)
+	oldFile := r.minutesFile()
+	ExpectTexts(t, "the file before the change", oldFile, `"Ada"`)
+
+	facilitator := r.enter(apiv1.Grant_GRANT_FACILITATE, "Fede")
+	for _, participant := range r.people {
+		facilitator.SendAll(&commandv1.NameParticipant{
+			Workspace: DSM, Initiative: Orari, Participant: participant, Name: ClearText("Ada Ivo Pia Zznuova"),
+		})
+	}
+
+	r.importMinutes(oldFile)
+	ExpectTexts(t, "the minutes file", r.minutesFile(), `!"Ada"`, "Zznuova")
+}
+
 func TestForgetWordingDestroysOnlyTheGroupsWordings(t *testing.T) {
 	t.Parallel()
 

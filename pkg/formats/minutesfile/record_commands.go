@@ -110,6 +110,8 @@ type Member struct {
 	Body                 Body           `json:",omitempty"` // organisation type, such as "association"; "" for a person
 	SpeaksFor            []Constituency `json:",omitempty"` // the stakeholder groups that an organisation represents
 	Guest                bool           `json:",omitempty"`
+	// KeepsName is true if a person has changed the name in Tavolo. An older file must not bring the former one back.
+	KeepsName bool `json:",omitempty"`
 }
 
 func (m *Member) matches(participant Participant) bool {
@@ -344,7 +346,7 @@ func (p *importPlan) recordMembers() {
 			}))
 		}
 
-		if participant.Name != "" && participant.Name != member.Name {
+		if participant.Name != "" && participant.Name != member.Name && !member.KeepsName {
 			updates = append(updates, newStep(path, p.openedAt, &commandv1.NameParticipant{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
 				Name: plaintext(participant.Name),
