@@ -203,6 +203,16 @@ func TestOnlyACorrectionTurnsTheResultOfMergedHands(t *testing.T) {
 	e.wantTotals(3, 2, 0)
 }
 
+func TestShowOfHandsCountsTwoDuplicatesOnce(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "f1", "u1", "u2", "u3"), "p1", "f1", "u2", "u3")
+	e.must(hands([]string{"p1"}), closeEvening, mergeSeats, &commandv1.MergeSeats{
+		Workspace: "dsm", Initiative: "csm", Participant: "u1", With: "u3", Sessions: []string{s1},
+	})
+	e.wantTotals(2, 1, 0)
+}
+
 func TestShowOfHandsKeepsTheOnlyIDThatVoted(t *testing.T) {
 	t.Parallel()
 

@@ -142,11 +142,15 @@ func (s *State) followMergesOfHands(room Room) []*eventv1.Event {
 		return nil
 	}
 
+	ballotsByPerson := map[string]int{}
+	for voter := range s.Ballots {
+		ballotsByPerson[room.canonicalID(voter)]++
+	}
+
 	room.Merged = maps.Clone(room.Merged)
 	maps.DeleteFunc(room.Merged, func(duplicate, first string) bool {
 		_, duplicateVoted := s.Ballots[duplicate]
-		_, firstVoted := s.Ballots[first]
-		return s.mergeTarget(duplicate) == "" && (!duplicateVoted || !firstVoted)
+		return s.mergeTarget(duplicate) == "" && (!duplicateVoted || ballotsByPerson[first] < 2)
 	})
 
 	events := s.mergeEvents(s.asCounted(room), timestamppb.New(s.ClosedAt))
