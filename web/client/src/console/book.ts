@@ -25,6 +25,8 @@ export interface Book extends Here, Group {
   markedTexts: MarkedTextJson[];
   // The ids of the paragraphs that the offline copy knows as grey. Empty once the server has sent the names.
   greyInCopy: string[];
+  // The first seat of each merged duplicate. The offline copy has none.
+  mergedInto: Map<string | undefined, string | undefined>;
 }
 
 const retryAfter = 3_000; // milliseconds
@@ -79,7 +81,8 @@ export function useBook(here: Here): { book: Book | undefined; documents: Docume
   const markedTexts = notebook?.markedTexts ?? [];
 
   const marks = { ...finders, markedTexts, notQuoted };
-  return { book: { ...here, ...roll, nextMeeting, view, all, notes, ...marks, greyInCopy }, documents };
+  const mergedInto = new Map(initiative.data?.participants?.map((p) => [p.participant, p.mergedInto]));
+  return { book: { ...here, ...roll, nextMeeting, view, all, notes, ...marks, greyInCopy, mergedInto }, documents };
 }
 
 // nextMeetingDay returns yyyy-mm-dd, or "" if no later meeting has a day.

@@ -17,7 +17,7 @@ import { hasOwnAnswer } from "../record/answer";
 import { nearDay } from "../record/weekday";
 import { address } from "../route";
 import { taskKey } from "../record/openpoints";
-import { lacksNames, totalsOf } from "../record/showofhands";
+import { handsOf, lacksNames, totalsOf } from "../record/showofhands";
 import { own } from "../typed";
 import { list, quoted, t } from "../words";
 import { postpone } from "./agenda";
@@ -71,6 +71,13 @@ export function Outcomes({ book, item, except, activate }: Of & { except: unknow
   );
 }
 
+// countedTwice returns a person whom a show of hands still counts under two ids, although these were merged.
+function countedTwice({ mergedInto }: Book, d: DecisionViewJson): string | undefined {
+  const voters = handsOf(d) ? (d.correctable?.people ?? []) : [];
+  const people = voters.map((id) => mergedInto.get(id) || id);
+  return people.find((person, i) => people.indexOf(person) < i);
+}
+
 // A row shows no role, because a green mark would reward one of the sheet's answers.
 function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; activate: () => void }) {
   const { whose, course, reason, result } = wordsInGroup(d, book.all);
@@ -79,7 +86,13 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
 
   const allowed = allowedFor(book, d);
   const keepsWording = book.closed && isVote(d) && !allowed.change && !d.fromPastMinutes;
-  const lines = [reason && quoted(reason), result, keepsWording ? t("web/row-vote-stays") : ""];
+  const twice = countedTwice(book, d);
+  const lines = [
+    reason && quoted(reason),
+    result,
+    keepsWording ? t("web/row-vote-stays") : "",
+    twice ? t("web/row-counted-twice", { who: named(book.all, twice) }) : "",
+  ];
   const sheet = d.summary?.way === "elsewhere" ? "elsewhere" : "agreement";
   const votes = lacksNames(d) && !totalsOf(d) ? t("web/row-without-totals") : tallyWords(d);
   const how = d.summary?.way === "agreement" ? t("web/row-agreed") : votes;
@@ -98,6 +111,11 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
       detail={facts}
     >
       <RequestActs d={d} />
+      {twice && allowed.people && (
+        <Button look="small" onClick={opens("presence", { changes: twice })}>
+          {t("web/row-count-once")}
+        </Button>
+      )}
       {allowed.change && (
         <Button
           look="small"

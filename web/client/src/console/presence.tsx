@@ -63,14 +63,27 @@ function recordedAnswer(d: DecisionViewJson, who: string): Answer {
 const choiceOf = (answer: Answer): ChoiceJson | undefined =>
   answer === "there" || answer === "away" ? undefined : answer;
 
-function effectOn(book: Book, d: DecisionViewJson, who: string, answer: Answer | undefined): Key | undefined {
-  const shown = handsOf(d);
-  const totals = totalsOf(d);
-  if (!answer || answer === recordedAnswer(d, who)) return undefined;
+// countingIds returns those of a person's ids that an outcome counts.
+const countingIds = (d: DecisionViewJson, ids: string[]): string[] =>
+  ids.filter((id) => d.correctable?.people?.includes(id));
 
-  const room = handsRoom(book.view, peopleWith(d, who, answer !== "away"), book.members, d);
+// Saving her hand also takes the second ballot of a person who was merged after a show of hands.
+const losesSecondBallot = (book: Book, d: DecisionViewJson, ids: string[]): boolean =>
+  Boolean(handsOf(d) && allowedFor(book, d).people) && countingIds(d, ids).length > 1;
+
+function effectOn(book: Book, d: DecisionViewJson, ids: string[], answer: Answer | undefined): Key | undefined {
+  const [who = ids[0] ?? "", ...duplicates] = countingIds(d, ids);
+  if (!answer || (answer === recordedAnswer(d, who) && !losesSecondBallot(book, d, ids))) return undefined;
+
+  const people = peopleWith(d, who, answer !== "away").filter((id) => !duplicates.includes(id));
+  const room = handsRoom(book.view, people, book.members, d);
+  const totals = totalsOf(d);
   if (totals) return resultChange(d, totalsResult(room, totals));
-  return shown && resultChange(d, handsResult(room, withChoice(shown, who, choiceOf(answer))));
+
+  const shown = handsOf(d);
+  if (!shown) return undefined;
+  const withoutDuplicates = duplicates.reduce((left, id) => withChoice(left, id, undefined), shown);
+  return resultChange(d, handsResult(room, withChoice(withoutDuplicates, who, choiceOf(answer))));
 }
 
 interface PersonProps {
@@ -83,7 +96,7 @@ interface PersonProps {
 }
 
 function OfPerson({ book, who, ids, name, begins }: PersonProps) {
-  const idIn = (d: DecisionViewJson) => ids.find((id) => d.correctable?.people?.includes(id)) ?? who;
+  const idIn = (d: DecisionViewJson) => countingIds(d, ids)[0] ?? who;
   const all = (book.view.items ?? []).flatMap(decisionsOf).filter(isClosed);
   const outcomes = all.filter((d) => d.correctable?.inNotebook);
   const wasListed = hasAttended(book, who);
@@ -101,13 +114,15 @@ function OfPerson({ book, who, ids, name, begins }: PersonProps) {
     const isSettled = countsSomewhere || !allowedFor(book, d).people;
     return given[d.id ?? ""] ?? (isSettled ? recordedAnswer(d, idIn(d)) : undefined);
   };
-  const changed = outcomes.filter((d) => answerFor(d) && answerFor(d) !== recordedAnswer(d, idIn(d)));
+  const changed = outcomes.filter(
+    (d) => answerFor(d) && (answerFor(d) !== recordedAnswer(d, idIn(d)) || losesSecondBallot(book, d, ids)),
+  );
 
   const problemOf = (d: DecisionViewJson): Key | undefined => {
     const allowed = allowedFor(book, d);
     if (!answerFor(d)) return "web/presence-lacks";
     if (changed.includes(d) && !allowed.people) return "web/presence-fixed";
-    return isRefused(allowed, effectOn(book, d, idIn(d), answerFor(d))) ? "web/presence-result-fixed" : undefined;
+    return isRefused(allowed, effectOn(book, d, ids, answerFor(d))) ? "web/presence-result-fixed" : undefined;
   };
   const check = (): Problems => {
     if (came === undefined) return { "presence-came": { key: "web/presence-lacks-came" } };
@@ -166,7 +181,7 @@ function OfPerson({ book, who, ids, name, begins }: PersonProps) {
       <div role="status">
         {came === false && changed.length > 0 && <p>{t("web/presence-leaves", { who: name })}</p>}
         {changed.map((d) => (
-          <Effect key={d.id} book={book} d={d} says={effectOn(book, d, idIn(d), answerFor(d))} />
+          <Effect key={d.id} book={book} d={d} says={effectOn(book, d, ids, answerFor(d))} />
         ))}
       </div>
       {all.some(isVote) && <p class="hint">{t("web/presence-votes-stay")}</p>}
