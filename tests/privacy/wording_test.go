@@ -398,8 +398,8 @@ func TestImportBringsNoFormerNameBack(t *testing.T) {
 
 	r := openWordingRecord(t, "Incontro", "Punto")
 	r.operator.SendAll(agreeOn(firstOutcome, "Si chiude."), closeWordingSession)
-	oldFile := r.minutesFile()
-	ExpectTexts(t, "the file before the change", oldFile, `"Ada"`)
+	oldFile := strings.Replace(r.minutesFile(), `"constituency": "professional"`, `"name": "Pia", "constituency": "professional"`, 1)
+	ExpectTexts(t, "the file before the change", oldFile, `"Pia"`)
 
 	facilitator := r.enter(apiv1.Grant_GRANT_FACILITATE, "Fede")
 	for _, participant := range r.people {
@@ -409,7 +409,10 @@ func TestImportBringsNoFormerNameBack(t *testing.T) {
 	}
 
 	r.importMinutes(oldFile)
-	ExpectTexts(t, "the minutes file", r.minutesFile(), `!"Ada"`, "Zznuova")
+	group := MustCallAs[apiv1.InitiativeView](r.operator, &apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: Orari})
+	for _, participant := range r.people {
+		ExpectTexts(t, "the name after the import", FindParticipant(group, participant).Name, "Zznuova")
+	}
 }
 
 func TestForgetWordingDestroysOnlyTheGroupsWordings(t *testing.T) {
