@@ -1,7 +1,7 @@
 publiccodeYmlVersion: "0.4"
 name: Tavolo
 url: "https://example.org/tavolo.git" # a placeholder, because the format requires an address
-softwareVersion: 1.8.0
+softwareVersion: 2.0.0
 platforms: [linux]
 categories: [collaboration, it-security]
 developmentStatus: beta # until a real group has tried it

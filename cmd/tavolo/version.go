@@ -6,7 +6,7 @@ import (
 )
 
 // version is also read by deploy/package/version.sh. Raise it for each release: the machines of a cluster compare it.
-var version = "1.8.0"
+var version = "2.0.0"
 
 // versionCmd prints the version.
 type versionCmd struct{}

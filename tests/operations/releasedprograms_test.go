@@ -28,7 +28,7 @@ const releasedPrograms = "../testdata/programs"
 // frozenSets has the checksum of the last release's programs. Only an upgrade step of the changelog changes
 // them: if a program fails otherwise, the build has broken a promise.
 var frozenSets = map[string]string{
-	"1.8.0": "633ec3b688733d84c8a27277",
+	"2.0.0": "a4ec088c7e7cec0c77a7b4bc",
 }
 
 func TestReleasedPrograms_Run(t *testing.T) {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The commands for backup and restore in docs/backup.md of 1.8.0, with their folders below ROOT.
+# The commands for backup and restore in docs/backup.md of 2.0.0, with their folders below ROOT.
 set -eu
 . "$MACHINE"
 . ./api.sh
