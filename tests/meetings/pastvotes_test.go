@@ -211,6 +211,24 @@ func TestTidiedPastVoteKeepsItsCount(t *testing.T) {
 	}
 }
 
+func TestPastVoteIsRewordedAgainAfterAnErasure(t *testing.T) {
+	t.Parallel()
+
+	m := importPastVotes(t)
+	m.submit("totals", url.Values{"wording": {"Secondo testo."}}, http.StatusOK, "Secondo testo.")
+
+	forget := &commandv1.ForgetWording{Workspace: DSM, Initiative: Orari, Reason: ClearText("Chiesto")}
+	listing := &apiv1.ListWordingsRequest{Workspace: DSM, Initiative: Orari, OfSession: pastSession}
+	for _, wording := range MustCallAs[apiv1.ListWordingsResponse](m.operator, listing).Wordings {
+		if wording.Text == "Refuso totals." {
+			forget.Wordings = wording.Ids
+		}
+	}
+	m.operator.SendAll(forget)
+
+	m.submit("totals", url.Values{"wording": {"Terzo testo."}}, http.StatusOK, "Terzo testo.")
+}
+
 func TestPastVoteGetsItsTrueCount(t *testing.T) {
 	t.Parallel()
 

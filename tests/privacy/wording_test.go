@@ -391,6 +391,9 @@ func TestImportRevertsNoWordingToAnErasedOne(t *testing.T) {
 	r.expectRefusedImport(t, oldFile)
 	r.importMinutes(r.minutesFile())
 	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold", "zznew")
+
+	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: firstOutcome, Reason: ClearText("Errore")})
+	r.expectRefusedImport(t, oldFile)
 }
 
 func TestImportBringsNoFormerNameBack(t *testing.T) {

@@ -29,6 +29,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/access"
 )
 
@@ -194,6 +195,9 @@ func (im Importer) attemptImport(
 	}
 
 	if !im.OnlyAudits {
+		if rpc.IsFreshFile(ctx) {
+			existing.PastErasures = minutesfile.PastErasures{}
+		}
 		predatesErasure := len(people.erasedShortIDs) > 0
 		if conflicts := minutesfile.Conflicts(file.Minutes, existing, predatesErasure); len(conflicts) > 0 {
 			return nil, fileError(conflicts.Text)

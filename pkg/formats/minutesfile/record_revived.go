@@ -14,7 +14,8 @@ import (
 
 // PastErasures lists such erasures by the local ids of their decisions.
 type PastErasures struct {
-	// InStruck has the texts of a struck decision that are erased, or have the gap of an erased name.
+	// InStruck has the texts that a file must repeat to record a struck decision again: those that are erased or have
+	// the gap of an erased name, and a question that replaced an erased one.
 	InStruck map[string][]string `json:",omitempty"`
 	// Reworded lists the decisions of which an earlier question was erased.
 	Reworded []string `json:",omitempty"`
@@ -24,14 +25,17 @@ type PastErasures struct {
 func (r *Record) PastErasures(decrypt Open, isErased func(decider.Words) bool) PastErasures {
 	erasures := PastErasures{InStruck: map[string][]string{}}
 	for _, d := range r.Decisions {
-		id := localIDOf(d.ID)
+		id, isReworded := localIDOf(d.ID), slices.ContainsFunc(d.EarlierQuestions(), isErased)
+		if isReworded {
+			erasures.Reworded = append(erasures.Reworded, id)
+		}
+
 		for _, sealed := range d.StruckTexts() {
-			if text := decrypt(sealed); placeholder.IsErased(text) || strings.Contains(text, markedtext.Ellipsis) {
+			text := decrypt(sealed)
+			hasErasure := placeholder.IsErased(text) || strings.Contains(text, markedtext.Ellipsis)
+			if hasErasure || isReworded && sealed.Field == "question" {
 				erasures.InStruck[id] = append(erasures.InStruck[id], text)
 			}
-		}
-		if slices.ContainsFunc(d.EarlierQuestions(), isErased) {
-			erasures.Reworded = append(erasures.Reworded, id)
 		}
 	}
 	return erasures

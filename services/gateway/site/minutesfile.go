@@ -37,7 +37,7 @@ func CorrectWithFile(r *Request, file *minutesfile.File, reason string) (*comman
 		return nil, err
 	}
 
-	receipt, err := rpc.ImportMinutes.Call(r.Context(), r.API, &apiv1.ImportMinutesRequest{
+	receipt, err := rpc.ImportMinutes.Call(rpc.WithFreshFile(r.Context()), r.API, &apiv1.ImportMinutesRequest{
 		Name: r.Say("page/minutes") + ".json", File: encoded, Because: reason, Replace: true,
 	})
 	if refusal, ok := errors.AsType[*decider.Refusal](err); ok && refusal.Code == "minutes/refused" {
