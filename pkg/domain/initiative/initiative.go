@@ -257,7 +257,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ParticipantNamed:
 		if i, ok := s.indexByID[e.ParticipantNamed.Participant]; ok {
 			s.Members[i].Name = f.SealedText("name", e.ParticipantNamed.Name)
-			s.Members[i].RenamedByPerson = sourceKind(f.Actor, e.ParticipantNamed.Participant) != ImportedAnswer
+			s.Members[i].RenamedInTavolo = f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT
 		}
 	case *eventv1.Event_ConsentStated:
 		answer := e.ConsentStated

@@ -24,8 +24,8 @@ type Member struct {
 	Name                 decider.Words
 	Constituency         string
 	EmployedByDepartment bool
-	// RenamedByPerson is true if the member or a facilitator changed Name, and no file or operator has since.
-	RenamedByPerson bool
+	// RenamedInTavolo is true if the last change of Name did not come from a minutes file.
+	RenamedInTavolo bool
 	// EnrolledThemselves is true if the member came in by invitation, and no one else added them.
 	EnrolledThemselves bool
 	// SideSource says who recorded Constituency and EmployedByDepartment.

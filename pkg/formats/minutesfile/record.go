@@ -89,7 +89,7 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 			Participant: member.Participant, Name: decrypt(member.Name), Constituency: Constituency(member.Constituency),
 			EmployedByDepartment: member.EmployedByDepartment,
 			Body:                 Body(member.OrganisationKind()), SpeaksFor: splitConstituencies(member.SpeaksFor),
-			Guest: member.Guest, KeepsName: member.RenamedByPerson,
+			Guest: member.Guest, KeepsName: member.RenamedInTavolo,
 		}
 	}
 

@@ -110,7 +110,7 @@ type Member struct {
 	Body                 Body           `json:",omitempty"` // organisation type, such as "association"; "" for a person
 	SpeaksFor            []Constituency `json:",omitempty"` // the stakeholder groups that an organisation represents
 	Guest                bool           `json:",omitempty"`
-	// KeepsName is true if a person has changed the name in Tavolo. An older file must not bring the former one back.
+	// KeepsName is true if the name was changed in Tavolo. An older file must not bring the former one back.
 	KeepsName bool `json:",omitempty"`
 }
 
