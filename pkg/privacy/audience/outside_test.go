@@ -24,6 +24,7 @@ func TestOutsidersGetNoPlaceThatOpensACall(t *testing.T) {
 		"Zoom, chiave d'accesso: Xy7Kp2": false, "Online, cod. Xy7Kp2": false, "abc-defg-hij": false, "t.me/comitato": false,
 		"Videochiamata, stanza 4711": false, "Google Meet: abcdefghij": false, "Jitsi, stanza Lago": false,
 		"Chiamare lo 02 12 34 56 78": false, "Numero 0432/55 21 11": false, "Via Roma 3, stanza 12": true,
+		"Zoom, accesso con girasole27": false, "Skype live:mario_rossi": false, "Via Roma 3, accesso con rampa": true,
 		"+39 02 1234 5678": false, "Tel. 333 12 34 567": false,
 		"Via Tiburtina 1020 00156 Roma": true, "Via Roma 112-114 20100 Milano": true, "Via del Pin 3": true,
 		"Via G.Verdi 3, codice postale 38122": true, "Su Zoom e in via Roma 3, 20100 Milano": true,
