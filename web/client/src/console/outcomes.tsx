@@ -111,7 +111,7 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
       detail={facts}
     >
       <RequestActs d={d} />
-      {twice && allowed.people && (
+      {twice && allowed.people && allowed.result && (
         <Button look="small" onClick={opens("presence", { changes: twice })}>
           {t("web/row-count-once")}
         </Button>
