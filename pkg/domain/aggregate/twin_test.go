@@ -250,6 +250,10 @@ func atMinute(minute int, body proto.Message) *commandv1.Command {
 func (tw *twins) play() string {
 	for i, step := range tw.steps {
 		minute, isCorrected := 3*i+1, i > tw.correctAt
+		if isCorrected && tw.followsRewordedRequest(step.body) {
+			return "must be sent again"
+		}
+
 		if step.outcome != nil {
 			written, ticked := *step.outcome, step.there
 			if i == tw.madeAt {
@@ -281,6 +285,18 @@ func (tw *twins) play() string {
 		}
 	}
 	return "corrected"
+}
+
+// followsRewordedRequest reports whether a step concerns a request that the correction reworded after its sending. That
+// one must be sent again (docs/rules/letters.md), while its twin's sending holds.
+func (tw *twins) followsRewordedRequest(body proto.Message) bool {
+	switch step := body.(type) {
+	case *commandv1.SendLetter:
+		return tw.wrong.decision(step.Requests[0]).MustBeSentAgain()
+	case *commandv1.RecordFollowUp:
+		return tw.wrong.decision(step.Decision).MustBeSentAgain()
+	}
+	return false
 }
 
 // lacksAttendanceThen reports whether one member's request is to become the room's, and a person has moved twice since.

@@ -22,6 +22,9 @@ func (tw *twins) checkRaisedRolesAreFound(before evening) {
 		}
 
 		rises := func(j role.Judgement) bool {
+			if _, wasJudged := was[j.Who]; !wasJudged && j.Role == role.Other { // a new side in contested minutes
+				return false
+			}
 			return role.IsGroup(j.Who) && slices.Index(ascending, j.Role) > slices.Index(ascending, was[j.Who])
 		}
 		if slices.ContainsFunc(tw.wrong.judgements(id), rises) {
