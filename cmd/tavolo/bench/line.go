@@ -34,6 +34,9 @@ var MeetingSizes = []MeetingSize{
 // meeting may receive because of it. It does not depend on the meeting's size.
 const actionTargetBytes = 1024
 
+// A contribution may cost its own text beyond that budget.
+const contributionLabel, contributionLetters = "a contribution of 100 letters", 100
+
 // groupPageTargetBytes is how many bytes a client that shows the group's overview page may receive during one whole
 // vote. It does not depend on the number of voters.
 const groupPageTargetBytes = 2048
@@ -142,8 +145,11 @@ type ActionCost struct {
 
 // Limit returns the traffic budget of the measured action, in bytes. c.Bytes must stay below it.
 func (c ActionCost) Limit() int {
-	if c.Action == wholeVoteLabel {
+	switch c.Action {
+	case wholeVoteLabel:
 		return groupPageTargetBytes
+	case contributionLabel:
+		return actionTargetBytes + contributionLetters
 	}
 	return actionTargetBytes * c.actionCount
 }
@@ -200,7 +206,7 @@ func MeasureActions(ctx context.Context, node Node, index int, size MeetingSize)
 		{"a raised hand", &commandv1.RaiseHand{
 			Workspace: meeting.Workspace, Item: meeting.Item, Session: meeting.Session, Participant: participant,
 		}},
-		{"a contribution of 100 letters", meeting.contribution(meeting.Item, participant, 100)},
+		{contributionLabel, meeting.contribution(meeting.Item, participant, contributionLetters)},
 		{"", openVoteCommands[0]}, {"", openVoteCommands[1]}, {"", openVoteCommands[2]},
 		{"a ballot", meeting.ballot(voteID, participant, eventv1.Choice_CHOICE_FOR)},
 	} {
