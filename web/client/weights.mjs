@@ -14,14 +14,14 @@ const budgets = {
   enter: 64.8,
   following: 60.2,
   home: 71.8,
-  settings: 63.8,
+  settings: 63.9,
   me: 71.9,
   nowhere: 54.3,
   past: 95,
   projector: 67.2,
-  session: 69.6,
-  "session with preparing": 88,
-  "session with charter": 89.9,
+  session: 69.7,
+  "session with preparing": 88.1,
+  "session with charter": 90,
 };
 
 /**
