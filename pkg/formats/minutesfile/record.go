@@ -89,7 +89,9 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 			Participant: member.Participant, Name: decrypt(member.Name), Constituency: Constituency(member.Constituency),
 			EmployedByDepartment: member.EmployedByDepartment,
 			Body:                 Body(member.OrganisationKind()), SpeaksFor: splitConstituencies(member.SpeaksFor),
-			Guest: member.Guest, KeepsName: member.RenamedInTavolo,
+			Guest: member.Guest,
+			// A file that names an erased member must reach the ledger, which refuses it.
+			KeepsName: member.RenamedInTavolo && !member.Forgotten,
 		}
 	}
 
