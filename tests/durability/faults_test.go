@@ -58,7 +58,7 @@ func openLaboratory(t *testing.T) *laboratory {
 
 	trial := exec.Command(l.watched, "/bin/true")
 	if _, err := diskfaults.Run(trial, l.dir); errors.Is(err, diskfaults.ErrNowhere) {
-		t.Skipf("no power cut can be made here: it takes Linux 5.19 or newer on amd64, and a container that allows seccomp (%v)", err)
+		t.Skip(err)
 	} else if err = errors.Join(err, trial.Wait()); err != nil {
 		t.Fatal(err)
 	}

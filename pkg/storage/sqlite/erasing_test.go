@@ -165,7 +165,7 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 
 	disk, err := diskfaults.Run(cmd, dir)
 	if errors.Is(err, diskfaults.ErrNowhere) {
-		t.Skipf("no disk can be watched here, which takes Linux 5.19 on amd64 and seccomp: %v", err)
+		t.Skip(err)
 	}
 	if err != nil {
 		t.Fatal(err)

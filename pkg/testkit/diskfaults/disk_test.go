@@ -52,7 +52,7 @@ func recordProgram(
 
 	disk, err := diskfaults.Run(cmd, dir)
 	if errors.Is(err, diskfaults.ErrNowhere) {
-		t.Skipf("recording requires Linux 5.19 or newer on amd64, and a container that allows seccomp: %v", err)
+		t.Skip(err)
 	}
 	if err != nil {
 		t.Fatal(err)

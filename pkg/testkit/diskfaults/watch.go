@@ -128,9 +128,27 @@ func Launch(args []string) error {
 	return syscall.Exec(args[0], args, os.Environ())
 }
 
+// frozenRelease begins the releases of Linux on which recording has frozen the whole virtual machine. The cause is unknown.
+const frozenRelease = "7.3."
+
+func checkKernel() error {
+	var system unix.Utsname
+	if err := unix.Uname(&system); err != nil {
+		return fmt.Errorf("read the kernel's release: %w", err)
+	}
+	if release := unix.ByteSliceToString(system.Release[:]); strings.HasPrefix(release, frozenRelease) {
+		return fmt.Errorf("%w: it could freeze this machine, which has Linux %s", ErrNowhere, release)
+	}
+	return nil
+}
+
 // Run starts cmd and records, in the background, its disk operations below root. The child process must call this
 // package's Launch, which installs the seccomp filter. If the system is unsupported, the error is ErrNowhere.
 func Run(cmd *exec.Cmd, root string) (*Disk, error) {
+	if err := checkKernel(); err != nil {
+		return nil, err
+	}
+
 	disk, err := newDisk(root)
 	if err != nil {
 		return nil, err
