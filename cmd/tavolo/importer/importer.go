@@ -29,8 +29,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
 )
 
 // maxAttempts is how often an import is attempted if it conflicts with other clients' commands.
