@@ -128,7 +128,8 @@ func Launch(args []string) error {
 	return syscall.Exec(args[0], args, os.Environ())
 }
 
-// frozenRelease begins the releases of Linux on which recording has frozen the whole virtual machine. The cause is unknown.
+// frozenRelease begins the releases of Linux whose virtual machines stopped while the fault laboratory ran. The cause is
+// unknown and may lie outside the recorder, but every test of that laboratory needs it.
 const frozenRelease = "7.3."
 
 func checkKernel() error {
@@ -137,7 +138,7 @@ func checkKernel() error {
 		return fmt.Errorf("read the kernel's release: %w", err)
 	}
 	if release := unix.ByteSliceToString(system.Release[:]); strings.HasPrefix(release, frozenRelease) {
-		return fmt.Errorf("%w: it could freeze this machine, which has Linux %s", ErrNowhere, release)
+		return fmt.Errorf("%w: this machine has Linux %s", ErrNowhere, release)
 	}
 	return nil
 }
