@@ -23,7 +23,7 @@ import {
   turn,
   unknown,
 } from "./screens.mjs";
-import { enterAs, initiative, open, signIn, startBrowser, workspace } from "./tavolo.mjs";
+import { enterAs, holds, initiative, open, signIn, startBrowser, workspace } from "./tavolo.mjs";
 
 const routes = readFileSync(new URL("routes.txt", import.meta.url), "utf8")
   .trim()
@@ -397,8 +397,15 @@ async function checkFormsOffline(page) {
   } finally {
     await page.context().setOffline(false);
     await page.unroute("**");
+    await holds(page, reachesServer); // on a busy machine the browser's line comes back a moment later
   }
 }
+
+const reachesServer = () =>
+  fetch("/livez").then(
+    () => true,
+    () => false,
+  );
 
 test("The lists of this test name only routes that exist", () => {
   const listed = Object.keys({ ...visits, ...notPages });
