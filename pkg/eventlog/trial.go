@@ -8,19 +8,16 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/natsfiles"
 )
 
 // This file implements a write probe: one message in its own stream, on the same server and disk as the event logs. It
 // shows whether a commit could be stored now. A read cannot show that, because the server answers reads even while its
 // disk rejects writes.
 
-const (
-	// testWriteStream is the name of the stream for trial writes, which check that the disk accepts writes.
-	testWriteStream = "TRIAL"
-	// testWriteSubject is the NATS subject of the trial writes that check the disk. It has only two tokens, so it does
-	// not match the subjects of any workspace's log.
-	testWriteSubject = "log.trial"
-)
+// testWriteSubject is the NATS subject of the trial writes that check the disk. It has only two tokens, so it does not
+// match the subjects of any workspace's log.
+const testWriteSubject = "log.trial"
 
 // Try makes a test write to check that the event log's disk accepts writes. The test message replaces the previous one.
 // Try fails with CodeStorage or CodeUnavailable.
@@ -33,7 +30,7 @@ func (l *Log) Try(ctx context.Context) error {
 	err := sendProbe()
 	if errors.Is(err, jetstream.ErrNoStreamResponse) || errors.Is(err, nats.ErrNoResponders) { // no probe stream yet
 		_, err = l.js.CreateStream(ctx, jetstream.StreamConfig{
-			Name: testWriteStream, Subjects: []string{testWriteSubject}, Storage: jetstream.FileStorage,
+			Name: natsfiles.TrialStream, Subjects: []string{testWriteSubject}, Storage: jetstream.FileStorage,
 			Replicas: l.replicas, MaxMsgs: 1, Discard: jetstream.DiscardOld,
 		})
 		if err == nil {

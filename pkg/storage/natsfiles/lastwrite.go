@@ -22,7 +22,7 @@ func RepeatLastWrites(dir string) error {
 	for _, folder := range folders {
 		blocks, err := listBlocks(folder)
 		if err == nil && len(blocks) > 0 {
-			err = repeatLastWrite(filepath.Join(folder, blockFile(blocks[len(blocks)-1])), &buffer)
+			err = repeatLastWrite(folder, blocks[len(blocks)-1], &buffer)
 		}
 		if err != nil {
 			return fmt.Errorf("natsfiles: rewrite and sync last message of stream %s: %w", filepath.Base(folder), err)
@@ -34,10 +34,18 @@ func RepeatLastWrites(dir string) error {
 
 // repeatLastWrite rewrites and syncs the last message or batch in one message file, because after a failed fsync that
 // data may exist only in Linux's page cache. buffer is scratch space that is reused between calls.
-func repeatLastWrite(path string, buffer *[]byte) error {
+func repeatLastWrite(folder string, block int, buffer *[]byte) error {
+	path := filepath.Join(folder, blockFile(block))
 	data, err := readInto(buffer, path)
 	if err != nil {
 		return err
+	}
+
+	// Survey accepts a damaged last write. Only without its index does the server drop that, as after a crash.
+	if intactPrefix(newHash(blockChecksumKey(filepath.Base(folder), block)), data) < len(data) {
+		if err := removeIndex(folder); err != nil {
+			return err
+		}
 	}
 
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)

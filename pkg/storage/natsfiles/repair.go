@@ -46,18 +46,30 @@ func WriteMissingChecksums(dir string) error {
 	return nil
 }
 
-// DropDamaged deletes the services' auxiliary streams (such as the deadline timers) that have damaged metadata. The
-// server would skip a damaged stream at every start, whereas the services rebuild a deleted stream from the event logs.
+// TrialStream is the name of the stream for trial writes, which check that the disk accepts writes.
+const TrialStream = "TRIAL"
+
+// isRebuilt reports whether the services make the stream in this folder again if it is missing.
+func isRebuilt(folder string) bool {
+	return accountOf(folder) == ServicesAccount || filepath.Base(folder) == TrialStream
+}
+
+// DropDamaged deletes the auxiliary streams (such as the deadline timers) that have damaged metadata or messages. The
+// server would skip what is damaged at every start, whereas the services rebuild a deleted stream from the event logs.
 // DropDamaged also resets the position of every consumer of an auxiliary stream.
 func DropDamaged(dir string) error {
-	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", ServicesAccount, "streams", "*"))
+	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
 		return err
 	}
 
 	for _, folder := range folders {
+		if !isRebuilt(folder) {
+			continue
+		}
+
 		stream := filepath.Base(folder)
-		intact, err := checksumMatches(folder, stream)
+		intact, err := isWhole(folder)
 		consumerDirs, _ := filepath.Glob(filepath.Join(folder, "obs", "*")) // JetStream stores consumers in "obs"
 		for _, consumerDir := range consumerDirs {
 			consumerIntact, readErr := checksumMatches(consumerDir, stream+"/"+filepath.Base(consumerDir))
@@ -78,6 +90,20 @@ func DropDamaged(dir string) error {
 	}
 
 	return nil
+}
+
+// isWhole reports whether the metadata and all messages of an auxiliary stream are intact.
+func isWhole(folder string) (bool, error) {
+	blocks, err := listBlocks(folder)
+	if err != nil {
+		return false, err
+	}
+
+	stream := Stored{Name: filepath.Base(folder), folder: folder, blockNumbers: blocks, firstDamaged: len(blocks)}
+	if err := stream.checkRecords(new([]byte)); err != nil || stream.firstDamaged < len(blocks) {
+		return false, err
+	}
+	return checksumMatches(folder, stream.Name)
 }
 
 // checksumMatches reports whether meta.inf in the folder of a stream or consumer matches meta.sum. It also returns true

@@ -3,7 +3,6 @@
 package natsfiles
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -75,6 +74,9 @@ const (
 	ServicesAccount = "SERVICES"
 )
 
+// accountOf takes the folder of a stream, which ends in <account>/streams/<name>.
+func accountOf(folder string) string { return filepath.Base(filepath.Dir(filepath.Dir(folder))) }
+
 // logStreamPrefix is the name prefix of log streams. Other streams of the account may delete messages and so have gaps.
 const logStreamPrefix = "LOG_"
 
@@ -83,8 +85,8 @@ const logStreamPrefix = "LOG_"
 type Each func(stream string, seq uint64, body []byte)
 
 // Survey scans the streams in a JetStream store directory for damage, without changing them, and returns one result
-// (Stored) per stream. It checks the streams' metadata and every message of the event logs. The callback onMessage, if
-// not nil, gets each intact message. A missing directory has no streams.
+// (Stored) per stream. It checks the metadata and messages of each stream that cannot be rebuilt. onMessage, if not
+// nil, gets each intact message of an event log. A missing directory has no streams.
 func Survey(dir string, onMessage Each) ([]Stored, error) {
 	const concurrency = 1
 	return scanForDamage(dir, concurrency, func(string) Each { return onMessage })
@@ -149,26 +151,29 @@ func scanForDamage(dir string, concurrency int, newCallback func(stream string) 
 
 func scanStreamForDamage(folder string, onMessage Each, buffer *[]byte) (stream *Stored, err error) {
 	name := filepath.Base(folder)
-	account := filepath.Base(filepath.Dir(filepath.Dir(folder))) // folder is <account>/streams/<name>
-	isEventLog := strings.HasPrefix(name, logStreamPrefix) && account == LogAccount
+	isEventLog := strings.HasPrefix(name, logStreamPrefix) && accountOf(folder) == LogAccount
 	stream = &Stored{Name: name, Log: isEventLog, folder: folder}
 	if stream.blockNumbers, err = listBlocks(folder); err != nil {
 		return nil, err
 	}
 
 	stream.firstDamaged = len(stream.blockNumbers)
-	if account == ServicesAccount {
-		return stream, nil // needs no check: if such a stream is damaged, startup deletes and rebuilds it
+	if isRebuilt(folder) {
+		return stream, nil // needs no check: DropDamaged deletes it if it is damaged
 	}
 	hasMessages := len(stream.blockNumbers) > 0
 	if stream.Fault, err = checkMetaFiles(folder, hasMessages); err != nil {
 		return nil, err
 	}
-	if stream.Log && stream.Fault == "" {
-		err = stream.checkMessages(onMessage, buffer)
-	}
 
-	return stream, err
+	switch {
+	case stream.Fault != "":
+		return stream, nil
+	case stream.Log:
+		return stream, stream.checkMessages(onMessage, buffer)
+	default:
+		return stream, stream.checkRecords(buffer)
+	}
 }
 
 func listBlocks(folder string) (numbers []int, err error) {
@@ -323,12 +328,15 @@ func (s *Stored) CutOff(lostDir string) (wasDamaged bool, err error) {
 		}
 	}
 
-	// Delete the index, which still lists the removed messages.
-	if err := os.Remove(filepath.Join(s.folder, "msgs", "index.db")); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return true, err
-	}
+	return true, removeIndex(s.folder) // it still lists the removed messages
+}
 
-	return true, nil
+// removeIndex makes the server verify a stream's message files at its next start.
+func removeIndex(folder string) error {
+	if err := os.Remove(filepath.Join(folder, "msgs", "index.db")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
 }
 
 // The reasons why readRecords stops.
@@ -345,30 +353,9 @@ func readRecords(
 	checksumKey string, data []byte, lastSeq uint64, handle func(seq uint64, body []byte),
 ) (lastIntactSeq uint64, intactBytes, stopReason int) {
 	hash := newHash(checksumKey)
-	var sum [checksumSize]byte
 	for len(data) > 0 {
-		if len(data) < minRecordSize {
-			return lastSeq, intactBytes, stoppedAtDamage
-		}
-
-		// A record is: fixed-size head, subject, length of the headers (optional), headers and message, checksum.
-		length, hasHeaders := uint64(recordSize(data)), recordHasHeaders(data)
-		subjectEnd := recordHeadSize + uint64(binary.LittleEndian.Uint16(data[subjectSizeOffset:]))
-		bodyStart := subjectEnd
-		if hasHeaders {
-			bodyStart += headersLengthSize
-		}
-		if length > uint64(len(data)) || bodyStart+checksumSize > length {
-			return lastSeq, intactBytes, stoppedAtDamage
-		}
-
-		seqAndTime, subject := data[sequenceOffset:subjectSizeOffset], data[recordHeadSize:subjectEnd]
-		body, storedSum := data[bodyStart:length-checksumSize], data[length-checksumSize:length]
-		hash.Reset()
-		for _, part := range [...][]byte{seqAndTime, subject, body} {
-			_, _ = hash.Write(part) // a hash accepts every write
-		}
-		if !bytes.Equal(hash.Sum(sum[:0]), storedSum) {
+		record, isIntact := parseRecord(hash, data)
+		if !isIntact {
 			return lastSeq, intactBytes, stoppedAtDamage
 		}
 
@@ -379,14 +366,10 @@ func readRecords(
 			return lastSeq, intactBytes, stoppedAtGap
 		default:
 			lastSeq = seq
-			if hasHeaders {
-				headersSize := int(binary.LittleEndian.Uint32(data[subjectEnd:]))
-				body = body[min(headersSize, len(body)):]
-			}
-			handle(seq, body)
+			handle(seq, record.body)
 		}
 
-		data, intactBytes = data[length:], intactBytes+int(length)
+		data, intactBytes = data[record.size:], intactBytes+record.size
 	}
 
 	return lastSeq, intactBytes, stoppedAtEOF
