@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/testkit/testrace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -59,6 +60,7 @@ func (e *notedMeeting) appendPassages(t *testing.T, count uint32, text string) {
 }
 
 func TestDocumentBeyondTheLimitOpensAndShrinks(t *testing.T) {
+	testrace.Skip(t)
 	t.Parallel()
 	const passages, ending = 440, "Fine del passo."
 	e := openNotedMeeting(t)

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/testkit/testrace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -67,6 +68,7 @@ func limeSurveyArchive(t *testing.T, questionCount int, responses string) string
 
 // Each of these uploads would cost more than 100 MB if the server read it without a limit in its own process.
 func TestUploads_LeaveTheServerSmall(t *testing.T) {
+	testrace.Skip(t)
 	t.Parallel()
 	const response, maxGrowthGB = "<row><q1>3</q1></row>", 0.1
 
