@@ -19,6 +19,7 @@ import (
 	"tavolo/cmd/tavolo/datadir"
 	"tavolo/pkg/eventlog/logproof"
 	"tavolo/pkg/testkit/diskfaults"
+	"tavolo/pkg/testkit/testrace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -75,10 +76,19 @@ type labServer struct {
 
 const readyTimeout = 2 * time.Minute // for a busy machine
 
+// withLimitedMemory keeps a program that misreads a damaged file from taking the machine down.
+func withLimitedMemory(program string, args ...string) *exec.Cmd {
+	if testrace.Enabled() { // the detector reserves far more
+		return exec.Command(program, args...)
+	}
+	const limitAndRun = `ulimit -d 2097152 && exec "$0" "$@"` // 2 GiB
+	return exec.Command("sh", append([]string{"-c", limitAndRun, program}, args...)...)
+}
+
 // serve starts a server. With watch, disk records every operation from the start on.
 func (l *laboratory) serve(data string, watch bool, args ...string) (server *labServer, disk *diskfaults.Disk, err error) {
 	args = append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0", "--data-in-memory"}, args...)
-	server = &labServer{cmd: exec.Command(l.program, args...), stderr: &LogBuffer{}}
+	server = &labServer{cmd: withLimitedMemory(l.program, args...), stderr: &LogBuffer{}}
 	if watch {
 		server.cmd = exec.Command(l.watched, append([]string{l.program}, args...)...)
 	}

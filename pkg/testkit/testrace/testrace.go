@@ -11,8 +11,13 @@ import (
 // Skip ends the test if it was built with the race detector.
 func Skip(t *testing.T) {
 	t.Helper()
-	info, ok := debug.ReadBuildInfo()
-	if ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+	if Enabled() {
 		t.Skip("too slow under the race detector")
 	}
+}
+
+// Enabled reports whether the test was built with the race detector.
+func Enabled() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
