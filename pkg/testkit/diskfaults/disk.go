@@ -79,7 +79,7 @@ type node struct {
 }
 
 // ErrNowhere is the "unsupported system" error: this operating system cannot record a program's disk operations.
-var ErrNowhere = errors.New("recording disk operations requires amd64, seccomp, and Linux 5.19 or newer except 7.3")
+var ErrNowhere = errors.New("recording disk operations requires amd64, seccomp, and Linux 5.19 or newer")
 
 // Disk is a recording of the file operations that the program under test makes in one folder. The function Run starts
 // the program and the recording. Disk is safe for concurrent use.

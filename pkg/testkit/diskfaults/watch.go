@@ -128,28 +128,9 @@ func Launch(args []string) error {
 	return syscall.Exec(args[0], args, os.Environ())
 }
 
-// frozenRelease begins the releases of Linux whose virtual machines stopped while the fault laboratory ran. The cause is
-// unknown and may lie outside the recorder, but every test of that laboratory needs it.
-const frozenRelease = "7.3."
-
-func checkKernel() error {
-	var system unix.Utsname
-	if err := unix.Uname(&system); err != nil {
-		return fmt.Errorf("read the kernel's release: %w", err)
-	}
-	if release := unix.ByteSliceToString(system.Release[:]); strings.HasPrefix(release, frozenRelease) {
-		return fmt.Errorf("%w: this machine has Linux %s", ErrNowhere, release)
-	}
-	return nil
-}
-
 // Run starts cmd and records, in the background, its disk operations below root. The child process must call this
 // package's Launch, which installs the seccomp filter. If the system is unsupported, the error is ErrNowhere.
 func Run(cmd *exec.Cmd, root string) (*Disk, error) {
-	if err := checkKernel(); err != nil {
-		return nil, err
-	}
-
 	disk, err := newDisk(root)
 	if err != nil {
 		return nil, err
