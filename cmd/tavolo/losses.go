@@ -19,7 +19,7 @@ func findLoss(losses *datadir.AcceptedLosses, code string) (field *bool, flag st
 	switch code {
 	case "folder/log-changed", "folder/log-damaged", "folder/log-missing", "folder/log-outside", "folder/log-shorter",
 		"folder/behind-backup", "folder/outside-log-changed", "folder/outside-log-empty", "folder/outside-log-missing",
-		"folder/restore-unfinished":
+		"folder/restore-unfinished", "folder/ballots-damaged":
 		return &losses.LostLog, "--accept-lost-log"
 	case "folder/keys-missing", "folder/keys-older":
 		return &losses.LostKeys, "--accept-lost-keys"

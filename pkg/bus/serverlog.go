@@ -18,6 +18,8 @@ const (
 	// plaintextWarning is the start of a NATS server warning that Tavolo suppresses. Plaintext passwords are harmless
 	// here, because they are random, valid for one run, and never leave the process.
 	plaintextWarning = "Plaintext passwords detected"
+	// scheduleWarning appears at every start, because natsfiles.DropDamaged removes the timers' schedule.
+	scheduleWarning = "Message scheduling state is outdated"
 	// diskWriteErrorText appears in every log line with which nats-server 2.15 reports a failed disk write. The first
 	// letter is omitted to match both "Critical" and "critical". The log line is the only sign of the failure, because
 	// the server sends the publisher no response.
@@ -37,7 +39,7 @@ func (l *serverLog) Tracef(string, ...any)  {}
 func (l *serverLog) Warnf(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	reportWriteError(l.writeErrors, line)
-	if !strings.HasPrefix(format, plaintextWarning) {
+	if !strings.HasPrefix(format, plaintextWarning) && !strings.Contains(line, scheduleWarning) {
 		slog.Warn("bus: warning from the embedded NATS server", "line", line)
 	}
 }

@@ -186,6 +186,10 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 		if err := c.verifyLogs(filepath.Join(dir, LogFolder), manifest); err != nil {
 			return nil, err
 		}
+		// After the logs, because accepting this loss accepts theirs too.
+		if ballots := c.damagedBallots(); ballots != nil {
+			return nil, decider.Refuse("folder/ballots-damaged", "file", ballots.Fault)
+		}
 	}
 	if err := c.verifyKeysAndAccounts(dir, accept); err != nil {
 		return nil, err
@@ -218,7 +222,7 @@ func (c Contents) HasLostCommits(dir string, manifest *Manifest) bool {
 
 func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 	for _, stream := range c.scannedStreams {
-		if stream.Fault == "" {
+		if stream.Fault == "" || stream.HasBallots() {
 			continue
 		}
 
@@ -244,6 +248,16 @@ func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 		}
 	}
 
+	return nil
+}
+
+// damagedBallots returns the stream of secret ballots if a confirmed one may be lost, and otherwise nil.
+func (c Contents) damagedBallots() *natsfiles.Stored {
+	for _, stream := range c.scannedStreams {
+		if stream.HasBallots() && stream.Fault != "" {
+			return &stream
+		}
+	}
 	return nil
 }
 

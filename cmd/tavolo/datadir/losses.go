@@ -58,8 +58,16 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 		}
 	}
 
+	if err := c.dropDamagedBallots(dir); err != nil {
+		return nil, fmt.Errorf("remove damaged secret ballots: %w", err)
+	}
+
 	lostDir := filepath.Join(dir, LostFolder, time.Now().UTC().Format("20060102T150405"))
 	for _, stream := range c.scannedStreams {
+		if stream.HasBallots() {
+			continue
+		}
+
 		wasTruncated, err := stream.CutOff(lostDir)
 		if err != nil {
 			return nil, fmt.Errorf("truncate damaged stream %s: %w", stream.Name, err)
@@ -82,4 +90,18 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 		return nil, nil
 	}
 	return &Manifest{Unreadable: manifest.Unreadable}, nil
+}
+
+// dropDamagedBallots leaves what a restore leaves: open secret votes without their keys, which are annulled and never
+// counted in part. The keys go first, so that after a crash the next start still finds the damage.
+func (c Contents) dropDamagedBallots(dir string) error {
+	ballots := c.damagedBallots()
+	if ballots == nil {
+		return nil
+	}
+
+	if err := os.RemoveAll(filepath.Join(dir, BallotsFolder)); err != nil {
+		return err
+	}
+	return ballots.Remove()
 }

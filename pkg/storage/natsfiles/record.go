@@ -61,10 +61,12 @@ func intactPrefix(hash *highwayhash.Digest64, data []byte) (length int) {
 	}
 }
 
-// hasIntactRecord tries every byte of data as the start of a record.
-func hasIntactRecord(hash *highwayhash.Digest64, data []byte) bool {
+// hasIntactMessage tries every byte of data as the start of a record. Tombstones do not count, because the server writes
+// many at once, and a power cut can keep only the later ones.
+func hasIntactMessage(hash *highwayhash.Digest64, data []byte) bool {
 	for offset := range data {
-		if _, isIntact := parseRecord(hash, data[offset:]); isIntact {
+		_, isIntact := parseRecord(hash, data[offset:])
+		if isIntact && recordSequence(data[offset:])&tombstoneFlag == 0 {
 			return true
 		}
 	}
@@ -86,7 +88,7 @@ func (s *Stored) checkRecords(buffer *[]byte) error {
 		}
 
 		s.firstDamaged, s.intactBytes = i, int64(intactBytes)
-		if isLastBlock := i == len(s.blockNumbers)-1; !isLastBlock || hasIntactRecord(hash, data[intactBytes:]) {
+		if isLastBlock := i == len(s.blockNumbers)-1; !isLastBlock || hasIntactMessage(hash, data[intactBytes:]) {
 			s.Fault = s.blockPath(i)
 		}
 		return nil

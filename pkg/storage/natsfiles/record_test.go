@@ -22,7 +22,7 @@ type stoppedStream struct {
 	block       []byte
 }
 
-func writeStream(t *testing.T, service, apiPrefix, name, subjectPrefix string) stoppedStream {
+func writeStream(t *testing.T, service, apiPrefix, name, subjectPrefix string, purged ...string) stoppedStream {
 	t.Helper()
 
 	dir := t.TempDir()
@@ -40,13 +40,19 @@ func writeStream(t *testing.T, service, apiPrefix, name, subjectPrefix string) s
 	}
 
 	config := jetstream.StreamConfig{Name: name, Subjects: []string{subjectPrefix + ">"}, MaxMsgsPerSubject: 1}
-	if _, err := js.CreateStream(t.Context(), config); err != nil {
+	stream, err := js.CreateStream(t.Context(), config)
+	if err != nil {
 		t.Fatal(err)
 	}
 	for _, subject := range []string{"a", "b", "a", "c"} { // the third replaces the first
 		// Without headers, the checksum would not cover the length of the subject.
 		message := &nats.Msg{Subject: subjectPrefix + subject, Data: []byte("contenuto"), Header: nats.Header{"Kind": {"prova"}}}
 		if _, err := js.PublishMsg(t.Context(), message); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, subject := range purged {
+		if err := stream.Purge(t.Context(), jetstream.WithPurgeSubject(subject)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -145,5 +151,40 @@ func TestTornLastBallot_IsNoFault(t *testing.T) {
 		if surveyed, err := natsfiles.SurveyStream(stream.folder, nil); err != nil || surveyed.Fault != "" {
 			t.Errorf("a file cut after %d bytes: got %+v, %v; want no fault", length, surveyed, err)
 		}
+	}
+}
+
+func TestTornPurge_IsNoFault(t *testing.T) {
+	t.Parallel()
+
+	stream := writeStream(t, bus.Box, "$JS.API", "BOX", "box.", "box.a")
+	const tombstoneSize = 30
+	tombstone := stream.block[stream.lastRecordOffset():]
+	if len(tombstone) != tombstoneSize {
+		t.Fatalf("the last record has %d bytes, want a tombstone", len(tombstone))
+	}
+
+	lostPage := make([]byte, 100)
+	torn := slices.Concat(stream.block, lostPage, tombstone)
+	if err := os.WriteFile(filepath.Join(stream.folder, "msgs", "1.blk"), torn, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if surveyed, err := natsfiles.SurveyStream(stream.folder, nil); err != nil || surveyed.Fault != "" {
+		t.Errorf("got %+v, %v; want no fault", surveyed, err)
+	}
+}
+
+func TestDropDamaged_TrustsNoSchedule(t *testing.T) {
+	t.Parallel()
+
+	stream := writeStream(t, bus.Clerk, "$JS.API", "TIMERS", "timer.")
+	const schedule = "msgs/sched.db"
+	if err := os.WriteFile(filepath.Join(stream.folder, schedule), []byte{1}, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	err := natsfiles.DropDamaged(stream.dir)
+	if err != nil || stream.has(schedule) || !stream.has("msgs/1.blk") {
+		t.Errorf("error %v, schedule kept %v, timers kept %v; want only the timers", err, stream.has(schedule), stream.has("msgs/1.blk"))
 	}
 }

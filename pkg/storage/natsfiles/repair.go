@@ -56,7 +56,7 @@ func isRebuilt(folder string) bool {
 
 // DropDamaged deletes the auxiliary streams (such as the deadline timers) that have damaged metadata or messages. The
 // server would skip what is damaged at every start, whereas the services rebuild a deleted stream from the event logs.
-// DropDamaged also resets the position of every consumer of an auxiliary stream.
+// DropDamaged also resets the schedule of an auxiliary stream, and the position of each of its consumers.
 func DropDamaged(dir string) error {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
@@ -70,6 +70,7 @@ func DropDamaged(dir string) error {
 
 		stream := filepath.Base(folder)
 		intact, err := isWhole(folder)
+		err = errors.Join(err, removeSchedule(folder))
 		consumerDirs, _ := filepath.Glob(filepath.Join(folder, "obs", "*")) // JetStream stores consumers in "obs"
 		for _, consumerDir := range consumerDirs {
 			consumerIntact, readErr := checksumMatches(consumerDir, stream+"/"+filepath.Base(consumerDir))
@@ -117,10 +118,20 @@ func checksumMatches(folder, name string) (bool, error) {
 	return string(sum) == metaChecksum(name, meta), errors.Join(err, sumErr)
 }
 
+// removeSchedule deletes the server's list of when timers are due, because the file has no checksum. The server makes
+// it again from the messages.
+func removeSchedule(folder string) error {
+	return removeIfPresent(filepath.Join(folder, "msgs", "sched.db"))
+}
+
 // removeCursor deletes the stored position of a JetStream consumer, because the file has no checksum and could be
 // damaged. The server then redelivers all pending messages. They are timers, and handling a timer twice is harmless.
 func removeCursor(consumerDir string) error {
-	if err := os.Remove(filepath.Join(consumerDir, "o.dat")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	return removeIfPresent(filepath.Join(consumerDir, "o.dat"))
+}
+
+func removeIfPresent(path string) error {
+	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil

@@ -43,6 +43,12 @@ type Stored struct {
 	intactBytes  int64 // length of the intact part of the first damaged file
 }
 
+// HasBallots reports whether this is the stream of secret ballots and anonymous answers.
+func (s *Stored) HasBallots() bool { return s.Name == "BOX" }
+
+// Remove deletes the whole stream.
+func (s *Stored) Remove() error { return os.RemoveAll(s.folder) }
+
 // The layout of a record in the server's message files (nats-server 2.15). A record consists of its length (whose
 // highest bit means "has headers"), the sequence, the time, the subject's length, the subject, optionally the headers'
 // length and the headers, the body, and a checksum.
@@ -85,8 +91,8 @@ const logStreamPrefix = "LOG_"
 type Each func(stream string, seq uint64, body []byte)
 
 // Survey scans the streams in a JetStream store directory for damage, without changing them, and returns one result
-// (Stored) per stream. It checks the metadata and messages of each stream that cannot be rebuilt. onMessage, if not
-// nil, gets each intact message of an event log. A missing directory has no streams.
+// (Stored) per stream. It checks the streams' metadata, and every message of the event logs and the ballots. onMessage,
+// if not nil, gets each intact message of an event log. A missing directory has no streams.
 func Survey(dir string, onMessage Each) ([]Stored, error) {
 	const concurrency = 1
 	return scanForDamage(dir, concurrency, func(string) Each { return onMessage })
@@ -167,13 +173,12 @@ func scanStreamForDamage(folder string, onMessage Each, buffer *[]byte) (stream 
 	}
 
 	switch {
-	case stream.Fault != "":
-		return stream, nil
-	case stream.Log:
-		return stream, stream.checkMessages(onMessage, buffer)
-	default:
-		return stream, stream.checkRecords(buffer)
+	case stream.Fault == "" && stream.Log:
+		err = stream.checkMessages(onMessage, buffer)
+	case stream.Fault == "" && stream.HasBallots():
+		err = stream.checkRecords(buffer)
 	}
+	return stream, err
 }
 
 func listBlocks(folder string) (numbers []int, err error) {
@@ -333,10 +338,7 @@ func (s *Stored) CutOff(lostDir string) (wasDamaged bool, err error) {
 
 // removeIndex makes the server verify a stream's message files at its next start.
 func removeIndex(folder string) error {
-	if err := os.Remove(filepath.Join(folder, "msgs", "index.db")); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
+	return removeIfPresent(filepath.Join(folder, "msgs", "index.db"))
 }
 
 // The reasons why readRecords stops.
