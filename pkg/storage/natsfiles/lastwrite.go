@@ -41,8 +41,10 @@ func repeatLastWrite(folder string, block int, buffer *[]byte) error {
 		return err
 	}
 
-	// Survey accepts a damaged last write. Only without its index does the server drop that, as after a crash.
-	if intactPrefix(newHash(blockChecksumKey(filepath.Base(folder), block)), data) < len(data) {
+	// Survey accepts a damaged last write. Only without its index does the server drop that, as after a crash. It would
+	// also drop intact messages behind the damage.
+	hash := newHash(blockChecksumKey(filepath.Base(folder), block))
+	if rest := data[intactPrefix(hash, data):]; len(rest) > 0 && !hasIntactMessage(hash, rest) {
 		if err := removeIndex(folder); err != nil {
 			return err
 		}

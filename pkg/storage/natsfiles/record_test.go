@@ -134,8 +134,8 @@ func TestDamagedBallots_AreNamedOrVerifiedByServer(t *testing.T) {
 		if !canBeTornWrite && (surveyed.Fault != "") != isDamaged {
 			t.Errorf("flipped byte %d: got the fault %q, want one: %v", offset, surveyed.Fault, isDamaged)
 		}
-		if hasIndex := copied.has("msgs/index.db"); hasIndex == isDamaged {
-			t.Errorf("flipped byte %d: the index is kept: %v, want %v", offset, hasIndex, !isDamaged)
+		if hasIndex, want := copied.has("msgs/index.db"), !isDamaged || surveyed.Fault != ""; hasIndex != want {
+			t.Errorf("flipped byte %d: the index is kept: %v, want %v", offset, hasIndex, want)
 		}
 	}
 }
