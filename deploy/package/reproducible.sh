@@ -4,8 +4,10 @@
 set -eu
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+commit=$(git rev-parse HEAD) # a commit during the first build must not reach the second
 build() {
 	git clone --quiet --no-hardlinks . "$work/$1"
+	git -C "$work/$1" reset --quiet --hard "$commit"
 	(cd "$work/$1" && go tool -modfile=deploy/tools.mod task package)
 }
 build first
