@@ -82,10 +82,9 @@ func TestRequestWithBallotsRefusesAnythingElse(t *testing.T) {
 func TestEveryVoterOfACrowdGetsTheReceiptOfTheirOwnBallot(t *testing.T) {
 	t.Parallel()
 
-	f := startLedger(t, nil)
+	f := startTwoLedgers(t)
 	const people = 600
 	openLargeVote(f, people)
-	f.startSecondLedger()
 	before := len(f.commits())
 	recorders := []*bus.Recorder{bus.NewRecorder(f.operator), bus.NewRecorder(f.operator)}
 	ids, sequences := make([]string, people), make([]uint64, people)

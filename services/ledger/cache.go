@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"sync"
+
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"tavolo/pkg/domain/aggregate"
@@ -15,6 +17,7 @@ const maxCachedAggregates = 2048
 // is only ever replaced, never modified, so readers need no lock.
 type aggregateCache struct {
 	entries *lru.Cache[cacheKey, *aggregate.Aggregate]
+	putting sync.Mutex
 }
 
 // cacheKey identifies an aggregate in the aggregateCache.
@@ -28,7 +31,7 @@ func newAggregateCache() *aggregateCache {
 	if err != nil {
 		panic(err) // only for a size that is not positive
 	}
-	return &aggregateCache{c}
+	return &aggregateCache{entries: c}
 }
 
 func (c *aggregateCache) get(workspace string, key aggregate.Key) *aggregate.Aggregate {
@@ -36,17 +39,27 @@ func (c *aggregateCache) get(workspace string, key aggregate.Key) *aggregate.Agg
 	return state
 }
 
-func (c *aggregateCache) put(workspace string, key aggregate.Key, state *aggregate.Aggregate) {
-	c.entries.Add(cacheKey{workspace, key}, state)
+// put keeps a later state, because a reader holds no lock on the aggregate, and so can be slower than a writer.
+func (c *aggregateCache) put(workspace string, state *aggregate.Aggregate) {
+	c.putting.Lock()
+	defer c.putting.Unlock()
+
+	if cached := c.get(workspace, state.Key); cached == nil || cached.Seq < state.Seq {
+		c.entries.Add(cacheKey{workspace, state.Key}, state)
+	}
+}
+
+func (c *aggregateCache) remove(workspace string, key aggregate.Key) {
+	c.entries.Remove(cacheKey{workspace, key})
 }
 
 // evict removes the given aggregates from the cache. It also removes the initiative (working group) that each of them
 // belongs to.
 func (c *aggregateCache) evict(workspace string, keys []aggregate.Key) {
 	for _, key := range keys {
-		c.entries.Remove(cacheKey{workspace, key})
+		c.remove(workspace, key)
 		if initiativeKey, ok := key.InitiativeKey(); ok {
-			c.entries.Remove(cacheKey{workspace, initiativeKey})
+			c.remove(workspace, initiativeKey)
 		}
 	}
 }
@@ -62,12 +75,12 @@ func (c *aggregateCache) applyStored(
 	state := cached.Clone()
 	for i, seq := range storedSeqs {
 		if err := state.Apply(seq, pending[i].Commit); err != nil {
-			c.entries.Remove(cacheKey{workspace, state.Key})
+			c.remove(workspace, state.Key)
 			return
 		}
 	}
 
-	c.put(workspace, state.Key, state)
+	c.put(workspace, state)
 }
 
 // maxAtomicBatch is the largest number of commits that the log appends atomically. Only such commits are sure to get
@@ -84,8 +97,10 @@ func (c *aggregateCache) applyBatch(workspace string, pending []eventlog.Pending
 	for i, p := range pending {
 		key := cacheKey{workspace, aggregate.Key{Kind: aggregate.Kind(p.Commit.Aggregate), ID: p.Commit.AggregateId}}
 		state, seen := updated[key]
-		if !seen {
-			if cached, ok := c.entries.Get(key); ok && isOneAtomicBatch {
+		if !seen && isOneAtomicBatch {
+			if p.After == 0 {
+				state = aggregate.New(key.key)
+			} else if cached, ok := c.entries.Get(key); ok {
 				state = cached.Clone()
 			}
 		}
@@ -103,7 +118,7 @@ func (c *aggregateCache) applyBatch(workspace string, pending []eventlog.Pending
 		if state == nil {
 			c.entries.Remove(key)
 		} else {
-			c.entries.Add(key, state)
+			c.put(workspace, state)
 		}
 	}
 }

@@ -153,8 +153,7 @@ func lockKey(workspace string, key aggregate.Key) string {
 func (l *Ledger) relatedAggregates(
 	ctx context.Context, workspace string, batch *commandv1.CommandBatch, targets []aggregate.Key,
 ) ([]aggregate.Key, error) {
-	load := func(key aggregate.Key) (*aggregate.Aggregate, error) { return l.loadAggregate(ctx, workspace, key) }
-
+	load := l.newLoader(ctx, workspace)
 	related := slices.Clone(targets)
 	for i, cmd := range batch.Commands {
 		relatedKeys, err := aggregate.RelatedKeys(targets[i], cmd, load)
@@ -183,11 +182,8 @@ func (l *Ledger) decideAndAppend(
 		target := targets[i]
 		// On the first attempt, save a read by assuming that an aggregate to be created does not exist yet. If it does,
 		// the append fails with a conflict.
-		if isFirstAttempt && createsAggregate(cmd) {
-			isInMemory := tx.changedAggregates[target] != nil || l.cache.get(workspace, target) != nil
-			if !isInMemory {
-				l.cache.put(workspace, target, aggregate.New(target))
-			}
+		if isFirstAttempt && createsAggregate(cmd) && l.cache.get(workspace, target) == nil {
+			tx.assumeNew(target)
 		}
 
 		state, err := tx.load(target)
@@ -349,26 +345,6 @@ func (l *Ledger) appendTransaction(ctx context.Context, workspace string, tx *tr
 
 	l.cache.applyBatch(workspace, tx.pending, lastSeq)
 	return lastSeq, nil
-}
-
-// The caller must not modify the result.
-func (l *Ledger) loadAggregate(ctx context.Context, workspace string, key aggregate.Key) (*aggregate.Aggregate, error) {
-	if state := l.cache.get(workspace, key); state != nil {
-		return state, nil
-	}
-
-	state := aggregate.New(key)
-	commits, err := l.log.LoadLatest(ctx, workspace, string(key.Kind), key.ID, 0)
-	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace { // a workspace without a log has no commits yet
-		return nil, err
-	}
-
-	if err := eventlog.Fold(state, commits); err != nil {
-		return nil, err
-	}
-
-	l.cache.put(workspace, key, state)
-	return state, nil
 }
 
 // withCommandIndex returns a copy of a refusal with the argument "command" set to i, the zero-based position of the

@@ -42,6 +42,8 @@ type Options struct {
 	CheckNewWorkspace func(workspace string) error
 	// Replicas is the number of cluster servers that store the log of a new workspace. 0 means 1.
 	Replicas int
+	// SharesLog must be true if another ledger can write to the same log.
+	SharesLog bool
 }
 
 // Ledger is a running ledger service.
@@ -51,6 +53,7 @@ type Ledger struct {
 	clock          func() time.Time
 	logger         *slog.Logger
 	cache          *aggregateCache
+	sharesLog      bool
 	writeLocks     keyedMutex        // one lock for each aggregate
 	queues         queues            // the commands that wait for each aggregate
 	timestamps     commitTimestamper // gives commits their timestamps, which never run backwards
@@ -73,7 +76,7 @@ func Start(o Options) (*Ledger, error) {
 	l := &Ledger{
 		log: log, clock: o.Clock, cache: newAggregateCache(), checkDiskSpace: o.CheckDiskSpace,
 		logger: cmp.Or(o.Logger, slog.Default()), conn: o.Conn, checkNewWorkspace: o.CheckNewWorkspace,
-		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
+		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}}, sharesLog: o.SharesLog,
 	}
 	if l.checkDiskSpace == nil {
 		l.checkDiskSpace = func() error { return nil }

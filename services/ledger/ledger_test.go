@@ -29,11 +29,21 @@ type fixture struct {
 	probeWrite func() error
 	ledger     *ledger.Ledger
 	operator   *nats.Conn
-	// startSecondLedger starts another ledger on the same server. The server distributes requests between both.
-	startSecondLedger func()
+	// second is nil without startTwoLedgers. The server distributes requests between both.
+	second *ledger.Ledger
 }
 
 func startLedger(t *testing.T, clock func() time.Time) *fixture {
+	t.Helper()
+	return startLedgers(t, ledger.Options{Clock: clock})
+}
+
+func startTwoLedgers(t *testing.T) *fixture {
+	t.Helper()
+	return startLedgers(t, ledger.Options{SharesLog: true})
+}
+
+func startLedgers(t *testing.T, options ledger.Options) *fixture {
 	t.Helper()
 
 	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
@@ -42,17 +52,20 @@ func startLedger(t *testing.T, clock func() time.Time) *fixture {
 	}
 	t.Cleanup(server.Shutdown)
 
-	nc, err := server.Connect(bus.Ledger)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(nc.Close)
+	options.Version, options.Logger = "0.0.1", slog.New(slog.DiscardHandler)
+	start := func() *ledger.Ledger {
+		if options.Conn, err = server.Connect(bus.Ledger); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(options.Conn.Close)
 
-	l, err := ledger.Start(ledger.Options{Conn: nc, Clock: clock, Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
+		l, err := ledger.Start(options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(l.Stop)
+		return l
 	}
-	t.Cleanup(l.Stop)
 
 	operator, err := server.Connect(bus.Operator)
 	if err != nil {
@@ -65,18 +78,9 @@ func startLedger(t *testing.T, clock func() time.Time) *fixture {
 		t.Fatal(err)
 	}
 
-	f := &fixture{t: t, log: log, ledger: l, operator: operator}
-	f.startSecondLedger = func() {
-		other, err := server.Connect(bus.Ledger)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(other.Close)
-		more, err := ledger.Start(ledger.Options{Conn: other, Clock: clock, Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(more.Stop)
+	f := &fixture{t: t, log: log, ledger: start(), operator: operator}
+	if options.SharesLog {
+		f.second = start()
 	}
 
 	f.probeWrite = func() error {
@@ -327,8 +331,7 @@ func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 func TestCommandRepeatedToAnotherLedgerIsAppendedOnce(t *testing.T) {
 	t.Parallel()
 
-	f := startLedger(t, nil)
-	f.startSecondLedger()
+	f := startTwoLedgers(t)
 	f.mustSend(foundWorkspace())
 	f.mustSend(initiative("a"))
 

@@ -106,8 +106,7 @@ const rounds = 25
 func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 	t.Parallel()
 
-	f := startLedger(t, nil)
-	f.startSecondLedger()
+	f := startTwoLedgers(t)
 	f.openMeetings(rounds)
 	inTime, late := 0, 0
 
@@ -145,8 +144,7 @@ func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 
 func TestOpenVotingRacingWithEndOfMeeting(t *testing.T) {
 	t.Parallel()
-	f := startLedger(t, nil)
-	f.startSecondLedger()
+	f := startTwoLedgers(t)
 	f.openMeetings(rounds)
 
 	for i := range rounds {

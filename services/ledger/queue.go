@@ -232,11 +232,12 @@ func (l *Ledger) decideAndStoreQueued(
 
 	workingState := cached.Clone()
 	loadedSeqs := map[aggregate.Key]uint64{target.Key: cached.Seq}
+	loadOther := l.newLoader(ctx, target.workspace)
 	load := func(key aggregate.Key) (*aggregate.Aggregate, error) {
 		if key == target.Key {
 			return workingState, nil
 		}
-		state, err := l.loadAggregate(ctx, target.workspace, key)
+		state, err := loadOther(key)
 		if err == nil {
 			loadedSeqs[key] = state.Seq
 		}

@@ -210,8 +210,7 @@ func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 func TestTwoLedgersAcceptBallotsOfOneVote(t *testing.T) {
 	t.Parallel()
 
-	f := startLedger(t, nil)
-	f.startSecondLedger()
+	f := startTwoLedgers(t)
 	const people = 150
 	openLargeVote(f, people)
 	before := len(f.commits())

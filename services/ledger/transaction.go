@@ -15,7 +15,7 @@ import (
 // aggregates, so that later commands of the batch see the effects of earlier ones, while the ledger's cache stays
 // unchanged.
 type transaction struct {
-	loadStored func(aggregate.Key) (*aggregate.Aggregate, error)
+	loadStored aggregate.Load
 	now        time.Time
 
 	changedAggregates map[aggregate.Key]*aggregate.Aggregate // private copies, with the batch's commits applied
@@ -24,9 +24,8 @@ type transaction struct {
 }
 
 func (l *Ledger) newTransaction(ctx context.Context, workspace string, now time.Time) *transaction {
-	loadStored := func(key aggregate.Key) (*aggregate.Aggregate, error) { return l.loadAggregate(ctx, workspace, key) }
 	return &transaction{
-		loadStored:        loadStored,
+		loadStored:        l.newLoader(ctx, workspace),
 		now:               now,
 		changedAggregates: map[aggregate.Key]*aggregate.Aggregate{},
 		loadedSeqs:        map[aggregate.Key]uint64{},
@@ -44,6 +43,13 @@ func (tx *transaction) load(key aggregate.Key) (*aggregate.Aggregate, error) {
 	}
 
 	return state, err
+}
+
+// assumeNew keeps the assumption out of the cache, where it would outlast a refused batch.
+func (tx *transaction) assumeNew(key aggregate.Key) {
+	if tx.changedAggregates[key] == nil {
+		tx.changedAggregates[key], tx.loadedSeqs[key] = aggregate.New(key), 0
+	}
 }
 
 // recordCommand adds a commit with a command's events to the transaction. If the events affect other aggregates, it

@@ -154,7 +154,7 @@ func (n *Node) startLedger(nc *nats.Conn) error {
 
 	service, err := ledger.Start(ledger.Options{
 		Conn: nc, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Replicas: o.replicas(),
-		CheckDiskSpace: checkWritable, CheckNewWorkspace: n.checkNewWorkspace,
+		CheckDiskSpace: checkWritable, CheckNewWorkspace: n.checkNewWorkspace, SharesLog: !o.embedsNATS(),
 	})
 	if err != nil {
 		return err
