@@ -49,7 +49,7 @@ func (l *laboratory) refusedWriteTrial(seed uint64) trial {
 
 		server, disk, err := l.serve(data, true, "--demo")
 		if err != nil {
-			return []string{err.Error()}
+			return []string{beforeFault + " " + err.Error()}
 		}
 		defer server.kill()
 

@@ -13,8 +13,14 @@ import (
 // A violation with one of these texts fails the test, but shows no loss: the program did not respond in time.
 const timedOut, unansweredCode = "trial timed out:", "bus/timeout"
 
+// beforeFault marks a trial that failed before its fault was caused, as an overloaded machine can make it. It counts
+// like a time-out.
+const beforeFault = "before the fault:"
+
 func isLoss(violation string) bool {
-	return !strings.Contains(violation, timedOut) && !strings.Contains(violation, `"`+unansweredCode+`"`)
+	return !slices.ContainsFunc([]string{timedOut, beforeFault, `"` + unansweredCode + `"`}, func(text string) bool {
+		return strings.Contains(violation, text)
+	})
 }
 
 // trialResults has the outcome of all trials of one kind.
