@@ -19,8 +19,10 @@ func findLoss(losses *datadir.AcceptedLosses, code string) (field *bool, flag st
 	switch code {
 	case "folder/log-changed", "folder/log-damaged", "folder/log-missing", "folder/log-outside", "folder/log-shorter",
 		"folder/behind-backup", "folder/outside-log-changed", "folder/outside-log-empty", "folder/outside-log-missing",
-		"folder/restore-unfinished", "folder/ballots-damaged":
+		"folder/restore-unfinished":
 		return &losses.LostLog, "--accept-lost-log"
+	case "folder/ballots-damaged":
+		return &losses.LostBallots, "--accept-lost-ballots"
 	case "folder/keys-missing", "folder/keys-older":
 		return &losses.LostKeys, "--accept-lost-keys"
 	case "folder/accounts-missing":
@@ -39,7 +41,7 @@ func joinLosses(a, b datadir.AcceptedLosses) datadir.AcceptedLosses {
 	return datadir.AcceptedLosses{
 		LostLog: a.LostLog || b.LostLog, LostKeys: a.LostKeys || b.LostKeys, LostAccounts: a.LostAccounts || b.LostAccounts,
 		LostFeeds: a.LostFeeds || b.LostFeeds, LostReleases: a.LostReleases || b.LostReleases,
-		LostFiles: a.LostFiles || b.LostFiles, OtherOwner: a.OtherOwner || b.OtherOwner,
+		LostFiles: a.LostFiles || b.LostFiles, LostBallots: a.LostBallots || b.LostBallots, OtherOwner: a.OtherOwner || b.OtherOwner,
 	}
 }
 

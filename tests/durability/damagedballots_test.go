@@ -3,68 +3,151 @@ package durability
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
+	"tavolo/cmd/tavolo/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 
-// The ballots before the damage are all against, so counting only those would reverse the result.
-func TestDamagedSecretVoteIsNeverCountedInPart(t *testing.T) {
+const (
+	ballotsFile  = "log/jetstream/BOX/streams/BOX/msgs/1.blk"
+	killedVote   = LifeSession + ":segreto"
+	votesAgainst = 5
+	votesFor     = 7
+)
+
+func TestDamagedSecretBallots(t *testing.T) {
 	t.Parallel()
 
-	lab := openLaboratory(t)
-	data := filepath.Join(t.TempDir(), "data")
-	first, disk, err := lab.serve(data, true, "--demo")
+	killed, meeting := killDuringSecretVote(t)
+	copyOfFolder := func(t *testing.T) (*Launcher, string) {
+		launch, data := NewLauncher(t), filepath.Join(t.TempDir(), "data")
+		launch.MustRun("cp", "-a", killed, data)
+		return launch, data
+	}
+	expectAnnulled := func(t *testing.T, launch *Launcher, data string, args ...string) {
+		t.Helper()
+		view := closeKilledVote(t, meeting, launch.Start(data, args...))
+		if !view.KeyLost || view.Tally.GetAgainst() > 0 {
+			t.Errorf("key lost: %v, outcome %v, totals %v; want an annulled vote", view.KeyLost, view.Outcome, view.Tally)
+		}
+	}
+
+	t.Run("a vote is never counted in part", func(t *testing.T) {
+		launch, data := copyOfFolder(t)
+		rewriteBallots(t, data, flipMiddleBit)
+		ofFileSystem := filepath.Join(data, datadir.BallotsFolder, "lost+found")
+		launch.MustRun("mkdir", "-m", "700", ofFileSystem)
+
+		launch.ExpectRefusal(data, "folder/ballots-damaged", "1.blk", "accept-loss")
+		expectAnnulled(t, launch, data, "--accept-lost-ballots")
+		if _, err := os.Stat(ofFileSystem); err != nil {
+			t.Errorf("the folder of the keys was removed, though it may be a mount point: %v", err)
+		}
+	})
+
+	t.Run("after a clean stop even the last ballot must be intact", func(t *testing.T) {
+		launch, data := copyOfFolder(t)
+		launch.Start(data).Stop()
+		rewriteBallots(t, data, func(ballots []byte) []byte {
+			ballots[len(ballots)-20] ^= 1
+			return ballots
+		})
+
+		launch.ExpectRefusal(data, "folder/ballots-damaged", "1.blk")
+		expectAnnulled(t, launch, data, "--accept-lost-ballots")
+	})
+
+	t.Run("each loss needs its own acceptance", func(t *testing.T) {
+		launch, data := copyOfFolder(t)
+		launch.Start(data).Stop() // signs the checkpoint that shows the loss of the log
+		rewriteBallots(t, data, flipMiddleBit)
+		launch.MustRun("rm", "-r", filepath.Join(data, "log/jetstream/LOG/streams/LOG_"+DSM))
+
+		for flag, code := range map[string]string{
+			"--accept-lost-log": "folder/ballots-damaged", "--accept-lost-ballots": "folder/log-shorter",
+		} {
+			launch.ExpectRefusalDespite(flag, data, code)
+		}
+		launch.Start(data, "--accept-lost-log", "--accept-lost-ballots").Stop()
+	})
+
+	for name, tail := range map[string]func(ballots []byte) []byte{
+		"a few bytes":     func(ballots []byte) []byte { return ballots[:7] },
+		"half a message":  func(ballots []byte) []byte { return ballots[:60] },
+		"a page of zeros": func([]byte) []byte { return make([]byte, 4096) },
+	} {
+		t.Run("a crash that leaves "+name+" costs nothing, also at the second start", func(t *testing.T) {
+			launch, data := copyOfFolder(t)
+			rewriteBallots(t, data, func(ballots []byte) []byte { return slices.Concat(ballots, tail(ballots)) })
+			launch.Start(data).Stop()
+
+			tally := closeKilledVote(t, meeting, launch.Start(data)).Tally
+			if tally.GetFor() != votesFor || tally.GetAgainst() != votesAgainst {
+				t.Errorf("totals = %v, want %d to %d", tally, votesFor, votesAgainst)
+			}
+		})
+	}
+}
+
+// The first ballots are all against, so counting only those before some damage would reverse the result.
+func killDuringSecretVote(t *testing.T) (data string, meeting *life) {
+	t.Helper()
+
+	data = filepath.Join(t.TempDir(), "data")
+	server, disk, err := openLaboratory(t).serve(data, true, "--demo")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer first.kill()
+	defer server.kill()
 
-	const voters, against = 12, 5
-	meeting := beginLife(disk, first.base, MustReadToken(t, data), 1)
-	meeting.arrive(voters)
-	decision := meeting.session + ":segreto"
-	meeting.openVote(decision, meeting.people, true)
+	meeting = beginLife(disk, server.base, MustReadToken(t, data), 1)
+	meeting.arrive(votesAgainst + votesFor)
+	meeting.openVote(killedVote, meeting.people, true)
 	for i, voter := range meeting.people {
 		choice := eventv1.Choice_CHOICE_FOR
-		if i < against {
+		if i < votesAgainst {
 			choice = eventv1.Choice_CHOICE_AGAINST
 		}
-		meeting.castBallot(voter, decision, choice, true)
+		meeting.castBallot(voter, killedVote, choice, true)
 	}
-	first.kill()
 	if err := meeting.unexpectedRefusals(); err != nil {
 		t.Fatal(err)
 	}
+	return data, meeting
+}
 
-	path := filepath.Join(data, "log/jetstream/BOX/streams/BOX/msgs/1.blk")
+func flipMiddleBit(ballots []byte) []byte {
+	ballots[len(ballots)/2] ^= 1
+	return ballots
+}
+
+func rewriteBallots(t *testing.T, data string, change func(ballots []byte) []byte) {
+	t.Helper()
+
+	path := filepath.Join(data, ballotsFile)
 	ballots, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ballots[len(ballots)/2] ^= 1
-	if err := os.WriteFile(path, ballots, 0o600); err != nil {
+	if err := os.WriteFile(path, change(ballots), 0o600); err != nil {
 		t.Fatal(err)
 	}
+}
 
-	NewLauncher(t).ExpectRefusal(data, "folder/ballots-damaged", "1.blk", "accept-loss")
-	second, _, err := lab.serve(data, false, "--accept-lost-log")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer second.kill()
+func closeKilledVote(t *testing.T, meeting *life, server *ServerProcess) *apiv1.DecisionView {
+	t.Helper()
 
 	// The close is refused if the start has annulled the vote already.
-	Call(meeting.operator, second.base, &commandv1.CloseVoting{Workspace: DSM, Decision: decision}, &commandv1.Receipt{})
+	Call(meeting.operator, server.URL, &commandv1.CloseVoting{Workspace: DSM, Decision: killedVote}, &commandv1.Receipt{})
 	view := &apiv1.DecisionView{}
 	Until(t, "the vote has ended", func() bool {
-		MustCall(t, meeting.operator, second.base, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: decision}, view)
+		MustCall(t, meeting.operator, server.URL, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: killedVote}, view)
 		return view.Phase != apiv1.DecisionPhase_DECISION_PHASE_OPEN
 	})
-	if !view.KeyLost || view.Tally.GetAgainst() > 0 {
-		t.Errorf("key lost: %v, outcome %v, totals %v; want an annulled vote", view.KeyLost, view.Outcome, view.Tally)
-	}
+	return view
 }

@@ -247,9 +247,20 @@ func folderState(t *testing.T, dir string) string {
 // the folder.
 func (l *Launcher) ExpectRefusal(data, code string, words ...string) {
 	l.t.Helper()
+	l.expectRefusal(l.Command(data), data, code, words)
+}
+
+// ExpectRefusalDespite is ExpectRefusal for a start with a flag.
+func (l *Launcher) ExpectRefusalDespite(flag, data, code string) {
+	l.t.Helper()
+	l.expectRefusal(l.Command(data, flag), data, code, nil)
+}
+
+func (l *Launcher) expectRefusal(start *exec.Cmd, data, code string, words []string) {
+	l.t.Helper()
 
 	before := folderState(l.t, data)
-	out, err := l.Command(data).CombinedOutput()
+	out, err := start.CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "("+code+")") {
 		l.t.Errorf("start = %v, %s; want the refusal %s", err, out, code)
 		return

@@ -186,10 +186,9 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 		if err := c.verifyLogs(filepath.Join(dir, LogFolder), manifest); err != nil {
 			return nil, err
 		}
-		// After the logs, because accepting this loss accepts theirs too.
-		if ballots := c.damagedBallots(); ballots != nil {
-			return nil, decider.Refuse("folder/ballots-damaged", "file", ballots.Fault)
-		}
+	}
+	if _, file := c.damagedBallots(manifest); file != "" && !accept.LostBallots {
+		return nil, decider.Refuse("folder/ballots-damaged", "file", file)
 	}
 	if err := c.verifyKeysAndAccounts(dir, accept); err != nil {
 		return nil, err
@@ -248,16 +247,6 @@ func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 		}
 	}
 
-	return nil
-}
-
-// damagedBallots returns the stream of secret ballots if a confirmed one may be lost, and otherwise nil.
-func (c Contents) damagedBallots() *natsfiles.Stored {
-	for _, stream := range c.scannedStreams {
-		if stream.HasBallots() && stream.Fault != "" {
-			return &stream
-		}
-	}
 	return nil
 }
 

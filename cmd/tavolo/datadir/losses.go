@@ -15,6 +15,7 @@ import (
 // kind of data loss, so that Tavolo may start despite the loss.
 type AcceptedLosses struct {
 	LostLog      bool // whole event logs, or their last commits
+	LostBallots  bool // the ballots of open secret votes, and the answers to open questionnaires without names
 	LostKeys     bool // the keys that decrypt names and texts are missing, or their store is outdated
 	LostAccounts bool
 	LostFeeds    bool
@@ -58,10 +59,6 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 		}
 	}
 
-	if err := c.dropDamagedBallots(dir); err != nil {
-		return nil, fmt.Errorf("remove damaged secret ballots: %w", err)
-	}
-
 	lostDir := filepath.Join(dir, LostFolder, time.Now().UTC().Format("20060102T150405"))
 	for _, stream := range c.scannedStreams {
 		if stream.HasBallots() {
@@ -90,18 +87,4 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 		return nil, nil
 	}
 	return &Manifest{Unreadable: manifest.Unreadable}, nil
-}
-
-// dropDamagedBallots leaves what a restore leaves: open secret votes without their keys, which are annulled and never
-// counted in part. The keys go first, so that after a crash the next start still finds the damage.
-func (c Contents) dropDamagedBallots(dir string) error {
-	ballots := c.damagedBallots()
-	if ballots == nil {
-		return nil
-	}
-
-	if err := os.RemoveAll(filepath.Join(dir, BallotsFolder)); err != nil {
-		return err
-	}
-	return ballots.Remove()
 }

@@ -95,7 +95,7 @@ func (n *Node) checkFolder() (err error) {
 	acceptedLosses := o.Accept
 	if !o.runs(bus.People) { // without the people service, only the event log is read; the rest may be missing
 		acceptedLosses = datadir.AcceptedLosses{
-			LostLog:  acceptedLosses.LostLog,
+			LostLog: acceptedLosses.LostLog, LostBallots: acceptedLosses.LostBallots,
 			LostKeys: true, LostAccounts: true, LostFeeds: true, LostFiles: true,
 		}
 	}
@@ -123,6 +123,9 @@ func (n *Node) checkFolder() (err error) {
 	}
 	if err == nil && o.CompareWithBackup != nil && o.Hold.Err() == nil { // a copy need not continue the original's backups
 		err = o.CompareWithBackup(o.Accept.LostLog)
+	}
+	if err == nil { // after every other question, so that a refused start changes nothing
+		err = contents.DropDamagedBallots(o.Dir, n.manifest)
 	}
 	if err != nil || !acceptedLosses.LostLog {
 		return err
