@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -44,13 +45,18 @@ func (b Builder) hiddenCountsReason() string {
 	return ""
 }
 
-// SlipsNote says that a closed vote was on slips, and why it has no totals if it has none. It is "" for other votes.
-func (b Builder) SlipsNote() string {
-	if !b.Decision.Charter.GetOnSlips() {
+// SecrecyNote says that a closed vote was secret, and why it has no totals if it has none. It is "" for other votes.
+// Approved minutes of earlier editions say it only of a vote on slips.
+func (b Builder) SecrecyNote() (note string) {
+	switch charter := b.Decision.Charter; {
+	case charter.GetOnSlips():
+		note = b.Say("page/slips-were-used")
+	case (charter.GetSecret() || charter.GetBoxed()) && edition.Number(string(b.Locale)) >= edition.AsSaid:
+		note = b.Say("page/vote-was-secret")
+	default:
 		return ""
 	}
 
-	note := b.Say("page/slips-were-used")
 	if reason := b.hiddenCountsReason(); reason != "" {
 		note += " " + strings.TrimSuffix(reason, ".") + "."
 	}

@@ -137,3 +137,20 @@ func TestAnnex_HeadsADecisionAsItsEditionDoes(t *testing.T) {
 			"Decisione: "+want, view.Question, view.Proposal)
 	}
 }
+
+func TestMinutes_SayThatAVoteOnPhonesWasSecret(t *testing.T) {
+	t.Parallel()
+
+	minutes := func(number uint32) string {
+		input := demoInput(t)
+		input.Session.MinutesFrame.Edition = number
+		vote := input.Session.Items[0].Decisions[0]
+		vote.Charter.Boxed, vote.Ballots, vote.Tally = true, nil, nil
+		vote.Box = &apiv1.BoxView{Telling: eventv1.Telling_TELLING_OUTCOME}
+		return doctest.Markdown(t, buildMinutes("it", input))
+	}
+
+	const note = "Votazione a scrutinio segreto. Si dice solo il risultato, senza numeri."
+	doctest.WantTexts(t, "minutes", minutes(edition.AsSaid), note)
+	doctest.WantNoTexts(t, "minutes that 1.8.0 approved", minutes(edition.WithOwnDeadlines), "Votazione a scrutinio segreto.")
+}

@@ -128,7 +128,7 @@ func (b builder) howDecided(renderer decisions.Builder) (voteKey string, sentenc
 	}
 
 	totals := renderer.ShownTally()
-	sentences = []string{renderer.SlipsNote(), totals, b.proxyNote(view, totals), asSentence(renderer.OutcomeReason())}
+	sentences = []string{renderer.SecrecyNote(), totals, b.proxyNote(view, totals), asSentence(renderer.OutcomeReason())}
 	if view.ShowOfHands && view.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		sentences = []string{b.Say("page/vote-without-totals")}
 	}
@@ -183,7 +183,7 @@ func (b builder) whyUndecided(renderer decisions.Builder) string {
 	}
 
 	why := strings.TrimSpace(b.Label(renderer.Decision.Outcome) + ". " + asSentence(renderer.OutcomeReason()))
-	return strings.TrimSpace(why + " " + renderer.SlipsNote())
+	return strings.TrimSpace(why + " " + renderer.SecrecyNote())
 }
 
 // tasks lists who does what by when. It does not repeat the wording of the outcome above.
