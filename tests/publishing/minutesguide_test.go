@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"tavolo/cmd/tavolo/node"
@@ -66,6 +67,29 @@ func TestExampleMinutes_ImportTwiceWithoutChange(t *testing.T) {
 	args := append([]string{"import", "--data", filepath.Join(t.TempDir(), "data"), exampleWithSources}, files...)
 	ExpectTexts(t, "the import", ExpectCommand(t, 0, "3 meetings recorded", args...), "!another title")
 	ExpectCommand(t, 0, "0 corrected, 3 unchanged", args...)
+}
+
+// A refusal would advise another id, and so make the author record the meeting twice.
+func TestFileSentTwiceAtOnce_IsRecordedOnce(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{Limits: WithoutRateLimits()})
+	for _, day := range []string{march, april, "2026-05-07"} {
+		request := &apiv1.ImportMinutesRequest{File: guideMinutes(t, march, day)}
+		var codes [2]string
+		var receipts [2]commandv1.Receipt
+		var senders sync.WaitGroup
+		for i := range receipts {
+			operator := server.Operator()
+			senders.Go(func() { codes[i] = operator.Call(request, &receipts[i]) })
+		}
+		senders.Wait()
+
+		if codes != [2]string{} || (receipts[0].Commits == 0) == (receipts[1].Commits == 0) {
+			t.Errorf("%s: refusals %q, %d and %d commits; want none, and commits of only one import",
+				day, codes, receipts[0].Commits, receipts[1].Commits)
+		}
+	}
 }
 
 func TestReusedItemID_IsRefused(t *testing.T) {

@@ -196,7 +196,7 @@ func (im Importer) attemptImport(
 
 	if !im.OnlyAudits {
 		if rpc.IsFreshFile(ctx) {
-			existing.PastErasures = minutesfile.PastErasures{}
+			existing.PastErasures = nil
 		}
 		predatesErasure := len(people.erasedShortIDs) > 0
 		if conflicts := minutesfile.Conflicts(file.Minutes, existing, predatesErasure); len(conflicts) > 0 {
@@ -222,7 +222,11 @@ func (im Importer) attemptImport(
 
 	receipt, err := bus.Call(ctx, im.Conn, ledgercall.Commands(workspace), batch)
 	if err != nil {
-		return nil, addPosition(err, file, steps, people.shortIDs)
+		positioned := addPosition(err, file, steps, people.shortIDs)
+		if isConflict(err) { // importWithRetry needs the code, and the last attempt the position
+			return nil, errors.Join(err, positioned)
+		}
+		return nil, positioned
 	}
 
 	receipt.Correction = proto.Bool(existing.Session != nil)
