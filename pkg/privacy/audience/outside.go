@@ -1,7 +1,6 @@
 package audience
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,20 +11,6 @@ import (
 
 // mask fills the bytes of a name in a passage. It occurs in no text, because it is not valid in UTF-8.
 const mask = "\xff"
-
-// signOfAccess finds what lets a stranger into a call. Its numbers are unlike a house number beside a postal code.
-var signOfAccess = regexp.MustCompile(`(?i)` + strings.Join([]string{
-	`https?://|\bwww\.|\w\w\.([a-z]{2,3}|[\w-]+\.[a-z]+)/\w|\w\w\.(com|eu|io|it|net|org|si|us)\b|\bt\.me/`,                         // a web address
-	`\b(chiave|cod|codice|code|id|parola d\S+ordine|pass|passcode|password|psw|pwd?)\b|\bpin\W*\d{3}`,                              // a label
-	`\d{6}|\d\d[ .-]\d{3,4}[ .-]\d{2,4}\b|\b\d{2,4}[ /]\d\d \d\d \d\d|\b(tel|telefono|cell|phone)\W*\d`,                            // a number to dial
-	`\b(jitsi|meet|skype|teams|videochiamata|webex|zoom)\b(\s*:|.*\b(\d{4}|accesso|live|stanza)\b)|\b[a-z]{3}-[a-z]{4}-[a-z]{3}\b`, // a call's code
-}, "|"))
-
-var postalCodeLabel = regexp.MustCompile(`(?i)codice (di avviamento )?postale|(post|postal|zip) code`)
-
-func givesAccess(place string) bool {
-	return signOfAccess.MatchString(postalCodeLabel.ReplaceAllString(place, ""))
-}
 
 // Source says where in a group's record a text stands.
 type Source struct {

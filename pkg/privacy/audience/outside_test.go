@@ -27,7 +27,10 @@ func TestOutsidersGetNoPlaceThatOpensACall(t *testing.T) {
 		"Zoom, accesso con girasole27": false, "Skype live:mario_rossi": false, "Via Roma 3, accesso con rampa": true,
 		"+39 02 1234 5678": false, "Tel. 333 12 34 567": false,
 		"Via Tiburtina 1020 00156 Roma": true, "Via Roma 112-114 20100 Milano": true, "Via del Pin 3": true,
-		"Via G.Verdi 3, codice postale 38122": true, "Su Zoom e in via Roma 3, 20100 Milano": true,
+		"Via G.Verdi 3, codice postale 38122": true, "Su Zoom e in via Roma 3, 20100 Milano": false,
+		"Parola d'accesso: ortensia": false, "Skype csm.nord": false, "Online (ortensia)": false, "Il PIN è 9020": false,
+		"Info 06.68.35.21.14": false, "Sala 2 (0481/53421)": false, "347\u00a0123\u00a04567": false, "347 – 123 – 4567": false,
+		"Sala blu (chiave in portineria)": true, "Via Po 15, cod. postale 20121": true, "Sala Meeting, ore 09.30-12.30": true,
 		"Sala 2, 12.03.2027, 15.00-17.30": true, "S.S. 16 km 101,500": true,
 	} {
 		want := ""
