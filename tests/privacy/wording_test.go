@@ -372,7 +372,7 @@ func TestImportRevivesNoErasedNameInAStruckDecision(t *testing.T) {
 	r.operator.SendAll(agreeOn(firstOutcome, "Ugo Zzferri tiene le chiavi."), closeWordingSession)
 	oldFile := strings.Replace(r.minutesFile(), "[…] tiene", "Ugo Zzferri tiene", 1)
 	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: firstOutcome, Reason: ClearText("Errore")})
-	r.erase(ugo)
+	r.eraseUgo(ugo, "wording")
 
 	r.expectRefusedImport(t, oldFile)
 	r.importMinutes(strings.Replace(oldFile, "Ugo Zzferri tiene", "[…] tiene", 1))

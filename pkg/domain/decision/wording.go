@@ -83,14 +83,12 @@ func (s *State) StruckTexts() (texts []decider.Words) {
 	return texts
 }
 
-// EarlierQuestions returns the questions that were replaced, corrected or struck.
-func (s *State) EarlierQuestions() (questions []decider.Words) {
+// OutdatedTexts returns the texts that were replaced, corrected or struck.
+func (s *State) OutdatedTexts() (texts []decider.Words) {
 	for _, text := range s.outdatedTexts {
-		if text.Field == "question" {
-			questions = append(questions, text.Words)
-		}
+		texts = append(texts, text.Words)
 	}
-	return questions
+	return texts
 }
 
 func indexOfText(texts []slottedText, text decider.Words) int {

@@ -42,7 +42,9 @@ const (
 type State struct {
 	Phase Phase
 	Title decider.Words
-	Kind  eventv1.SessionKind
+	// ReplacedTexts are the earlier titles and places, oldest first.
+	ReplacedTexts []decider.Words
+	Kind          eventv1.SessionKind
 	// PreparedAt is when the meeting was created and announced, which puts it in the phase Prepared.
 	PreparedAt time.Time
 	StartsAt   time.Time
@@ -446,11 +448,20 @@ func Evolve(s *State, f decider.Fact) {
 	s.evolveDates(f)
 	s.evolveProgress(f)
 
+	title, place := s.Title, s.Place
 	changedMinutes := s.evolveSessionRecord(f) || s.evolveDocuments(f) || s.evolveNotes(f)
 	if changedMinutes && !f.Event.CopiesSides() {
 		s.MinutesSeq = f.Seq
 	}
 	s.evolveLastEntry(f)
+	s.noteReplaced(title, s.Title)
+	s.noteReplaced(place, s.Place)
+}
+
+func (s *State) noteReplaced(was, is decider.Words) {
+	if was.Sealed != nil && was.Sealed != is.Sealed {
+		s.ReplacedTexts = append(slices.Clip(s.ReplacedTexts), was)
+	}
 }
 
 func (s *State) evolveSessionRecord(f decider.Fact) bool {
@@ -533,7 +544,8 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		Phase: Prepared, Corrections: old.Corrections + 1,
 		Title: f.SealedText("title", e.Title), Kind: e.Kind, Items: e.Items, WholeDay: e.WholeDay, Unnamed: e.Unnamed,
 		// Kept from the old state:
-		PreparedAt: old.PreparedAt, StartsAt: old.StartsAt, MovedFrom: old.MovedFrom, Dates: old.Dates,
+		ReplacedTexts: old.ReplacedTexts,
+		PreparedAt:    old.PreparedAt, StartsAt: old.StartsAt, MovedFrom: old.MovedFrom, Dates: old.Dates,
 		Minutes: old.Minutes, Place: old.Place, Votes: old.Votes, Documents: old.Documents, Themes: old.Themes,
 		Forms: old.Forms, Reached: old.Reached, Leads: old.Leads, PartOf: old.PartOf, Groups: old.Groups,
 		Notes: old.Notes, Postponed: old.Postponed, RoundSpeakers: old.RoundSpeakers, FirstClosedAt: old.FirstClosedAt,

@@ -34,9 +34,19 @@ func keepErasedTexts(f *File, recorded *Recorded) *erasureKeeper {
 	}
 	for i := range f.Items { // they may come from another meeting
 		keep(&f.Items[i], recorded.Items[f.Items[i].ID])
+		keep(&f.Items[i].Decisions, recorded.decisionsBeside(f.Items[i].ID)) // the file may move one to this item
 	}
 
 	return keeper
+}
+
+func (r *Recorded) decisionsBeside(itemID string) (decisions []Decision) {
+	for _, item := range r.items() {
+		if item.ID != itemID {
+			decisions = append(decisions, item.Decisions...)
+		}
+	}
+	return decisions
 }
 
 // keep walks the whole file, so that a new key needs no code here. It copies what inFile shares with the caller's file.

@@ -2,6 +2,7 @@ package minutesfile
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"tavolo/pkg/domain/decider"
@@ -12,39 +13,104 @@ import (
 // This file keeps an import from bringing back what was erased in a text that no longer stands, and so is not among
 // those with which the file is compared.
 
-// PastErasures lists such erasures by the local ids of their decisions.
-type PastErasures struct {
-	// InStruck has the texts that a file must repeat to record a struck decision again: those that are erased or have
-	// the gap of an erased name, and a question that replaced an erased one.
-	InStruck map[string][]string `json:",omitempty"`
-	// Reworded lists the decisions of which an earlier question was erased.
-	Reworded []string `json:",omitempty"`
-}
+// PastErasures has every version of a field of which a replaced or struck version was erased, or has the gap of an
+// erased name. Its keys come from fieldKey.
+type PastErasures map[string][]string
+
+// fieldKey names a field of the group, the meeting, an item or a decision. All options of a decision are one field, and
+// so are its amendments and the reasons of its steps.
+func fieldKey(kind, id, field string) string { return kind + " " + id + " " + field }
 
 // PastErasures returns the value for Recorded.PastErasures. isErased reports whether an administrator erased a text.
 func (r *Record) PastErasures(decrypt Open, isErased func(decider.Words) bool) PastErasures {
-	erasures := PastErasures{InStruck: map[string][]string{}}
-	for _, d := range r.Decisions {
-		id, isReworded := localIDOf(d.ID), slices.ContainsFunc(d.EarlierQuestions(), isErased)
-		if isReworded {
-			erasures.Reworded = append(erasures.Reworded, id)
+	versions, hasErasure := PastErasures{}, map[string]bool{}
+	r.eachVersion(func(key string, sealed decider.Words, state versionState) {
+		text := decrypt(sealed)
+		switch {
+		case text == "":
+			return
+		case placeholder.IsErased(text) && state == replaced && !isErased(sealed): // a typing error that left no trace
+			return
+		case state != standing && (placeholder.IsErased(text) || strings.Contains(text, markedtext.Ellipsis)):
+			hasErasure[key] = true
 		}
+		versions[key] = append(versions[key], text)
+	})
 
-		for _, sealed := range d.StruckTexts() {
-			text := decrypt(sealed)
-			hasErasure := placeholder.IsErased(text) || strings.Contains(text, markedtext.Ellipsis)
-			if hasErasure || isReworded && sealed.Field == "question" {
-				erasures.InStruck[id] = append(erasures.InStruck[id], text)
-			}
+	for key := range versions {
+		if !hasErasure[key] {
+			delete(versions, key)
 		}
 	}
-	return erasures
+	return versions
+}
+
+type versionState int
+
+const (
+	standing versionState = iota
+	replaced
+	struck
+)
+
+func (r *Record) eachVersion(visit func(key string, sealed decider.Words, state versionState)) {
+	if r.Initiative != nil {
+		key := fieldKey("group", "", "title")
+		visit(key, r.Initiative.Title, standing)
+		for _, former := range r.Initiative.FormerDescriptions {
+			visit(key, former.Title, replaced)
+		}
+	}
+
+	for _, item := range r.Items {
+		key := fieldKey("item", localIDOf(item.ID), "title")
+		visit(key, item.Title, standing)
+		for _, earlier := range item.Wordings {
+			visit(key, earlier.Title, replaced)
+		}
+	}
+
+	visitAll := func(kind, id string, state versionState, texts ...decider.Words) {
+		for _, sealed := range texts {
+			visit(fieldKey(kind, id, sealed.Field), sealed, state)
+		}
+	}
+	if r.Session != nil {
+		visitAll("meeting", "", standing, r.Session.Title, r.Session.Place)
+		visitAll("meeting", "", replaced, r.Session.ReplacedTexts...)
+	}
+	for _, d := range r.Decisions {
+		id := localIDOf(d.ID)
+		visitAll("decision", id, standing, d.StandingTexts()...)
+		visitAll("decision", id, replaced, d.OutdatedTexts()...)
+		visitAll("decision", id, struck, d.StruckTexts()...)
+	}
 }
 
 func revivedErasures(f *File, recorded *Recorded) (problems Problems) {
-	for i, item := range f.Items {
+	if len(recorded.PastErasures) == 0 {
+		return nil
+	}
+
+	kept := normalize(f)
+	keepErasedTexts(kept, recorded)
+	checkTitle := func(path, key, text string) {
+		if recorded.PastErasures.mayRevive(key, text) {
+			problems = append(problems, f.problemAt(path, "minutes/erased-title"))
+		}
+	}
+
+	checkTitle("initiative.title", fieldKey("group", "", "title"), kept.Initiative.Title)
+	checkTitle("session.title", fieldKey("meeting", "", "title"), kept.Session.Title)
+	checkTitle("session.place", fieldKey("meeting", "", "place"), kept.Session.Place)
+	for i, item := range kept.Refused {
+		checkTitle("refused_items["+strconv.Itoa(i)+"].title", fieldKey("item", item.ID, "title"), item.Title)
+	}
+
+	for i, item := range kept.Items {
+		checkTitle(itemPath(i)+".title", fieldKey("item", item.ID, "title"), item.Title)
 		for j, d := range item.Decisions {
-			if recorded.revivesStruck(d) || recorded.mayRevertWording(d) {
+			if recorded.PastErasures.mayReviveIn(d) {
 				problems = append(problems, f.problemAt(f.DecisionPath(i, j)+".id", "minutes/erased-decision"))
 			}
 		}
@@ -52,33 +118,34 @@ func revivedErasures(f *File, recorded *Recorded) (problems Problems) {
 	return problems
 }
 
-// revivesStruck accepts an export of approved minutes, which has a struck decision with its gaps and notes.
-func (r *Recorded) revivesStruck(d Decision) bool {
-	missing := slices.Clone(r.PastErasures.InStruck[d.ID])
-	if len(missing) == 0 {
-		return false
+func (e PastErasures) mayReviveIn(d Decision) bool {
+	textsByField := map[string][]string{
+		"question": {d.Question},
+		"title":    mapSlice(d.Options, func(option Option) string { return option.Title }),
+		"text":     mapSlice(d.Amendments, func(amendment Amendment) string { return amendment.Text }),
+		"reason":   mapSlice(d.Acts, func(act Act) string { return act.Reason }),
+	}
+	if d.Charter != nil {
+		textsByField["ratifier"] = []string{d.Charter.Ratifier}
 	}
 
-	for _, text := range decisionCodec.write(&d).texts() {
-		if i := slices.Index(missing, text.value); i >= 0 {
-			missing = slices.Delete(missing, i, i+1)
-		}
-	}
-	return len(missing) > 0
-}
-
-// mayRevertWording holds for any other question, because the erased one is not known any more.
-func (r *Recorded) mayRevertWording(d Decision) bool {
-	if !slices.Contains(r.PastErasures.Reworded, d.ID) || placeholder.IsErased(d.Question) {
-		return false
-	}
-
-	for _, item := range r.items() {
-		for _, standing := range item.Decisions {
-			if standing.ID == d.ID {
-				return !placeholder.IsErased(standing.Question) && !r.isSameText(d.Question, standing.Question)
-			}
+	for field, texts := range textsByField {
+		if slices.ContainsFunc(texts, func(text string) bool { return e.mayRevive(fieldKey("decision", d.ID, field), text) }) {
+			return true
 		}
 	}
 	return false
+}
+
+// mayRevive holds for any unknown text beside an erased version, because that is not known any more. An export can have
+// gaps for refused names where the record has the names.
+func (e PastErasures) mayRevive(key, text string) bool {
+	isKnown := func(version string) bool { return markedtext.Fills(version, text) }
+	if text == "" || text == markedtext.Ellipsis || placeholder.IsErased(text) || slices.ContainsFunc(e[key], isKnown) {
+		return false
+	}
+
+	return slices.ContainsFunc(e[key], func(version string) bool {
+		return placeholder.IsErased(version) || version == markedtext.Ellipsis || markedtext.Fills(text, version)
+	})
 }
