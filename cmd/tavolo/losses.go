@@ -21,7 +21,7 @@ func findLoss(losses *datadir.AcceptedLosses, code string) (field *bool, flag st
 		"folder/behind-backup", "folder/outside-log-changed", "folder/outside-log-empty", "folder/outside-log-missing",
 		"folder/restore-unfinished":
 		return &losses.LostLog, "--accept-lost-log"
-	case "folder/ballots-damaged":
+	case "folder/ballots-damaged", "folder/ballots-missing":
 		return &losses.LostBallots, "--accept-lost-ballots"
 	case "folder/keys-missing", "folder/keys-older":
 		return &losses.LostKeys, "--accept-lost-keys"

@@ -10,7 +10,7 @@
 // before the marker, and none after it. A ballot sent again gets the same receipt and counts once (INV-08, INV-09).
 // The log gets one commit, which does not reveal who chose what (INV-14). After the close no remaining key decrypts
 // a ballot (INV-15), and all ballots of a vote have the same length (INV-17). Every step is idempotent: a restart
-// completes interrupted ones. A vote whose key is lost is annulled, never counted in part.
+// completes interrupted ones. A vote whose key or ballots are lost is annulled, never counted in part.
 //
 // Who may vote, the count, and what the result reveals are in pkg/domain/decision (secret.go). blind.go has the
 // votes in which this service does not learn whose ballot it stores. DESIGN.md gives the reasons.
@@ -19,6 +19,7 @@ package ballots
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -74,6 +75,8 @@ type Options struct {
 	Erased *erasurelist.Writer
 	// IsTestCopy cancels each questionnaire whose key is lost, because the original will have its result.
 	IsTestCopy bool
+	// AcceptsLoss lets the service start although confirmed ballots are missing.
+	AcceptsLoss bool
 	// Clock returns the current time. Nil means the system clock.
 	Clock   func() time.Time
 	Version string
@@ -90,6 +93,7 @@ type Service struct {
 	conn                 *nats.Conn
 	keys                 *keyStore
 	stream               *ballotStream
+	lastConfirmed        lastConfirmed
 	aggregates           *aggregateCache
 	answers              answerFiles
 	erased               *erasurelist.Writer
@@ -127,6 +131,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		conn: o.Conn, clock: o.Clock, logger: cmp.Or(o.Logger, slog.Default()), allowAnonymousTokens: o.Blind,
 		answers: answerFiles{dir: o.AnswersDir, kek: o.KEK}, erased: o.Erased, isTestCopy: o.IsTestCopy,
 		boxes: map[string]*ballotBox{}, wakeup: make(chan struct{}, 1), done: make(chan struct{}),
+		lastConfirmed: lastConfirmed(o.Dir),
 	}
 	if s.clock == nil {
 		s.clock = time.Now
@@ -147,6 +152,9 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, err
 	}
 
+	if err := s.checkConfirmedBallots(ctx, o.AcceptsLoss); err != nil { // first, because reconcileAll may count a vote
+		return nil, errors.Join(err, s.keys.db.Close())
+	}
 	if err := s.reconcileAll(ctx); err != nil {
 		s.logger.Warn("ballots: failed to finish closing votes at startup; will retry", "error", err)
 	}
@@ -373,7 +381,7 @@ func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*bal
 		if err != nil || key == nil {
 			return nil, err
 		}
-		s.boxes[id] = &ballotBox{stream: s.stream, key: key, paddedSize: paddedBytes}
+		s.boxes[id] = &ballotBox{stream: s.stream, lastConfirmed: s.lastConfirmed, key: key, paddedSize: paddedBytes}
 		s.boxes[id].reset()
 	}
 
@@ -396,7 +404,7 @@ func (s *Service) destroyBox(ctx context.Context, boxID string) error {
 	}
 	crashPoint("purged")
 
-	return nil
+	return s.lastConfirmed.remove(boxID)
 }
 
 // turnout returns how many people have taken part in a secret vote or a questionnaire; req.Decision is the id of

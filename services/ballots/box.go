@@ -46,9 +46,10 @@ type datedBallot struct {
 // encrypted ballots are stored in a JetStream stream. The struct caches who has voted and their receipts, but never
 // their choices.
 type ballotBox struct {
-	stream     *ballotStream
-	key        *ballotBoxKey
-	paddedSize int // length in bytes to which every ballot is padded
+	stream        *ballotStream
+	lastConfirmed lastConfirmed
+	key           *ballotBoxKey
+	paddedSize    int // length in bytes to which every ballot is padded
 
 	// closeMu serializes counting and closing, and guards statsFailingSince.
 	closeMu sync.Mutex
@@ -78,7 +79,7 @@ func (b *ballotBox) reset() {
 // decrypted ballot to visit. The caller must hold b.mu.
 func (b *ballotBox) readNewer(ctx context.Context, visit func(*storedBallot)) error {
 	for {
-		msg, err := b.stream.next(ctx, b.key.boxID, b.lastSequence+1)
+		msg, err := b.stream.next(ctx, allSubjects(b.key.boxID), b.lastSequence+1)
 		if errors.Is(err, jetstream.ErrMsgNotFound) {
 			b.isCacheCurrent = true
 			return nil
@@ -193,6 +194,7 @@ func (b *ballotBox) putAll(ctx context.Context, ballots []incomingBallot) []erro
 			for _, ballot := range accepted {
 				b.cacheBallot(ballot.storedBallot, ack.Sequence, ballot.chosenAt)
 			}
+			b.lastConfirmed.note(b.key.boxID, ack.Sequence)
 			crashPoint("ballot")
 			return refusals
 		}

@@ -1,6 +1,7 @@
 package durability
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,17 +51,33 @@ func TestDamagedSecretBallots(t *testing.T) {
 		}
 	})
 
-	t.Run("after a clean stop even the last ballot must be intact", func(t *testing.T) {
-		launch, data := copyOfFolder(t)
-		launch.Start(data).Stop()
-		rewriteBallots(t, data, func(ballots []byte) []byte {
+	for name, loseEnd := range map[string]func(ballots []byte) []byte{
+		"a flipped bit in the last ballot": func(ballots []byte) []byte {
 			ballots[len(ballots)-20] ^= 1
 			return ballots
-		})
+		},
+		"a cut between two ballots": func(ballots []byte) []byte { return ballots[:len(ballots)/3*2] },
+		"an empty file":             func([]byte) []byte { return nil },
+		"zeros in place of the second half": func(ballots []byte) []byte {
+			clear(ballots[len(ballots)/2:])
+			return ballots
+		},
+	} {
+		for _, isAfterStop := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s, after a clean stop: %t", name, isAfterStop), func(t *testing.T) {
+				launch, data := copyOfFolder(t)
+				if isAfterStop {
+					launch.Start(data).Stop()
+				}
+				rewriteBallots(t, data, loseEnd)
 
-		launch.ExpectRefusal(data, "folder/ballots-damaged", "1.blk")
-		expectAnnulled(t, launch, data, "--accept-lost-ballots")
-	})
+				for range 2 { // the first attempt must not make the loss invisible
+					ExpectTexts(t, "the start", launch.FailedStart(data), "(folder/ballots-missing)", "accept-loss")
+				}
+				expectAnnulled(t, launch, data, "--accept-lost-ballots")
+			})
+		}
+	}
 
 	t.Run("each loss needs its own acceptance", func(t *testing.T) {
 		launch, data := copyOfFolder(t)

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"tavolo/cmd/tavolo/datadir"
 	"tavolo/cmd/tavolo/monitor"
@@ -247,26 +248,54 @@ func folderState(t *testing.T, dir string) string {
 // the folder.
 func (l *Launcher) ExpectRefusal(data, code string, words ...string) {
 	l.t.Helper()
-	l.expectRefusal(l.Command(data), data, code, words)
+	l.expectRefusal(data, nil, code, words)
 }
 
 // ExpectRefusalDespite is ExpectRefusal for a start with a flag.
 func (l *Launcher) ExpectRefusalDespite(flag, data, code string) {
 	l.t.Helper()
-	l.expectRefusal(l.Command(data, flag), data, code, nil)
+	l.expectRefusal(data, []string{flag}, code, nil)
 }
 
-func (l *Launcher) expectRefusal(start *exec.Cmd, data, code string, words []string) {
+// FailedStart returns what a start prints, and fails the test if the server gets ready.
+func (l *Launcher) FailedStart(data string, args ...string) string {
+	l.t.Helper()
+
+	start, printed := l.Command(data, args...), &LogBuffer{}
+	start.Stdout, start.Stderr = printed, printed
+	if err := start.Start(); err != nil {
+		l.t.Fatal(err)
+	}
+
+	ended := make(chan error, 1)
+	go func() { ended <- start.Wait() }()
+	for !strings.Contains(printed.String(), "Tavolo is ready") {
+		select {
+		case err := <-ended:
+			if err == nil {
+				l.t.Errorf("the start ended without an error: %s", printed)
+			}
+			return printed.String()
+		case <-time.After(PollPause):
+		}
+	}
+
+	_ = start.Process.Kill()
+	l.t.Errorf("the server got ready, and ended with %v; want a refused start", <-ended)
+	return printed.String()
+}
+
+func (l *Launcher) expectRefusal(data string, args []string, code string, words []string) {
 	l.t.Helper()
 
 	before := folderState(l.t, data)
-	out, err := start.CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "("+code+")") {
-		l.t.Errorf("start = %v, %s; want the refusal %s", err, out, code)
+	out := l.FailedStart(data, args...)
+	if !strings.Contains(out, "("+code+")") {
+		l.t.Errorf("the start printed %s; want the refusal %s", out, code)
 		return
 	}
 
-	ExpectTexts(l.t, code, string(out), words...)
+	ExpectTexts(l.t, code, out, words...)
 
 	if after := folderState(l.t, data); after != before {
 		l.t.Errorf("%s changed the folder:\n%s\nwas\n%s", code, after, before)

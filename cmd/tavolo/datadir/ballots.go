@@ -11,28 +11,21 @@ import (
 	"tavolo/pkg/storage/natsfiles"
 )
 
-// damagedBallots returns the stream of secret ballots and its damaged file if a confirmed ballot may be lost.
-func (c Contents) damagedBallots(manifest *Manifest) (ballots *natsfiles.Stored, file string) {
+// damagedBallots returns the stream of secret ballots if a confirmed one may be lost, and otherwise nil. The ballots
+// service itself notices a missing end.
+func (c Contents) damagedBallots() *natsfiles.Stored {
 	for _, stream := range c.scannedStreams {
-		if !stream.HasBallots() {
-			continue
-		}
-
-		file = stream.Fault
-		if file == "" && manifest != nil && manifest.Stopped { // no crash has interrupted the last write
-			file = stream.DamagedBlock()
-		}
-		if file != "" {
-			return &stream, file
+		if stream.HasBallots() && stream.Fault != "" {
+			return &stream
 		}
 	}
-	return nil, ""
+	return nil
 }
 
 // DropDamagedBallots leaves what a restore leaves: open secret votes without their keys, which are annulled and never
 // counted in part. The keys go first, so that after a crash the next start still finds the damage.
-func (c Contents) DropDamagedBallots(dir string, manifest *Manifest) error {
-	ballots, _ := c.damagedBallots(manifest)
+func (c Contents) DropDamagedBallots(dir string) error {
+	ballots := c.damagedBallots()
 	if ballots == nil {
 		return nil
 	}

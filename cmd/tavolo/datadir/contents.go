@@ -187,8 +187,8 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 			return nil, err
 		}
 	}
-	if _, file := c.damagedBallots(manifest); file != "" && !accept.LostBallots {
-		return nil, decider.Refuse("folder/ballots-damaged", "file", file)
+	if ballots := c.damagedBallots(); ballots != nil && !accept.LostBallots {
+		return nil, decider.Refuse("folder/ballots-damaged", "file", ballots.Fault)
 	}
 	if err := c.verifyKeysAndAccounts(dir, accept); err != nil {
 		return nil, err

@@ -125,7 +125,7 @@ func (n *Node) checkFolder() (err error) {
 		err = o.CompareWithBackup(o.Accept.LostLog)
 	}
 	if err == nil { // after every other question, so that a refused start changes nothing
-		err = contents.DropDamagedBallots(o.Dir, n.manifest)
+		err = contents.DropDamagedBallots(o.Dir)
 	}
 	if err != nil || !acceptedLosses.LostLog {
 		return err

@@ -214,7 +214,7 @@ func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 		Conn: nc, BallotsConn: ballotBoxConn,
 		Dir: o.path(datadir.BallotsFolder), AnswersDir: o.path(datadir.AnswersFolder),
 		KEK: kek, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Blind: o.BlindVotes,
-		Replicas: o.replicas(), Erased: erasures, IsTestCopy: monitor.IsTestCopy(o.Dir),
+		Replicas: o.replicas(), Erased: erasures, IsTestCopy: monitor.IsTestCopy(o.Dir), AcceptsLoss: o.Accept.LostBallots,
 	})
 	if err != nil {
 		return err

@@ -46,14 +46,6 @@ type Stored struct {
 // HasBallots reports whether this is the stream of secret ballots and anonymous answers.
 func (s *Stored) HasBallots() bool { return s.Name == "BOX" }
 
-// DamagedBlock returns the first message file with damage, even if a crash could explain it, or "".
-func (s *Stored) DamagedBlock() string {
-	if s.firstDamaged == len(s.blockNumbers) {
-		return ""
-	}
-	return s.blockPath(s.firstDamaged)
-}
-
 // Remove deletes the whole stream.
 func (s *Stored) Remove() error { return os.RemoveAll(s.folder) }
 
