@@ -54,7 +54,8 @@ func (r *wordingRecord) eraseInPastMeeting(word string) {
 	r.operator.SendAll(forget)
 }
 
-// eraseUgo waits until the keys of his name in a meeting are destroyed. Until then an import still knows the name, and hides it itself.
+// eraseUgo waits until a meeting's earlier texts have the gap of his name. Until then Tavolo still knows the name, and
+// hides it in what is imported.
 func (r *wordingRecord) eraseUgo(member, localSession string) {
 	r.T.Helper()
 	r.erase(member)
@@ -63,10 +64,10 @@ func (r *wordingRecord) eraseUgo(member, localSession string) {
 	if err != nil {
 		r.T.Fatal(err)
 	}
-	Until(r.T, "an import no longer knows the name", func() bool {
+	Until(r.T, "an earlier text has the gap", func() bool {
 		request := &apiv1.RecordedRequest{Workspace: DSM, Initiative: Orari, Session: localSession}
 		recorded, err := bus.Call(r.T.Context(), conn, query.Recorded, request)
-		return err == nil && !strings.Contains(string(recorded.Recorded), "Zzferri")
+		return err == nil && strings.Contains(string(recorded.Recorded), "PastErasures")
 	})
 }
 
@@ -90,10 +91,23 @@ func TestOldFileRevivesNoReplacedText(t *testing.T) {
 				erase(r, ugo)
 
 				r.expectRefusedImport(t, oldFile)
-				r.correctByFile(strings.Replace(newFile, "Quando?", "Che giorno?", 1)) // other texts can still be corrected
+				r.correctByFile(strings.NewReplacer("Quando?", "Che giorno?", "Domenica", "Sabato").Replace(newFile)) // other texts can still be corrected
 			})
 		}
 	}
+}
+
+// The download has a gap for a refused name, and the record has one for the erased name.
+func TestOldDownloadWithOtherGapsRevivesNoErasedName(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	ugo := r.operator.AddByName("Ugo Zzferri", "user")
+	r.correctByFile(withText("question", "Lia Pahor e Ugo Zzferri tengono le chiavi."))
+	r.correctByFile(withText("question", "In portineria."))
+	r.eraseUgo(ugo, "past")
+
+	r.expectRefusedImport(t, withText("question", "[…] e Ugo Zzferri tengono le chiavi."))
 }
 
 func TestOldFileRevivesNoErasedQuestionUnderAnotherItem(t *testing.T) {

@@ -91,6 +91,19 @@ func (s *State) OutdatedTexts() (texts []decider.Words) {
 	return texts
 }
 
+// OptionOf returns the id of the option whose title a text is or was, and "" for any other text.
+func (s *State) OptionOf(text decider.Words) string {
+	if text.Field != "title" {
+		return ""
+	}
+
+	texts := slices.Concat(s.slottedTexts(), s.outdatedTexts)
+	if i := indexOfText(texts, text); i >= 0 {
+		return texts[i].slot
+	}
+	return ""
+}
+
 func indexOfText(texts []slottedText, text decider.Words) int {
 	return slices.IndexFunc(texts, func(t slottedText) bool { return bytes.Equal(t.Sealed.KeyId, text.Sealed.GetKeyId()) })
 }

@@ -17,8 +17,8 @@ import (
 // erased name. Its keys come from fieldKey.
 type PastErasures map[string][]string
 
-// fieldKey names a field of the group, the meeting, an item or a decision. All options of a decision are one field, and
-// so are its amendments and the reasons of its steps.
+// fieldKey names a field of the group, the meeting, an item or a decision. All amendments of a decision are one field,
+// and so are the reasons of its steps.
 func fieldKey(kind, id, field string) string { return kind + " " + id + " " + field }
 
 // PastErasures returns the value for Recorded.PastErasures. isErased reports whether an administrator erased a text.
@@ -70,20 +70,23 @@ func (r *Record) eachVersion(visit func(key string, sealed decider.Words, state 
 		}
 	}
 
-	visitAll := func(kind, id string, state versionState, texts ...decider.Words) {
-		for _, sealed := range texts {
-			visit(fieldKey(kind, id, sealed.Field), sealed, state)
+	if r.Session != nil {
+		visit(fieldKey("meeting", "", "title"), r.Session.Title, standing)
+		visit(fieldKey("meeting", "", "place"), r.Session.Place, standing)
+		for _, sealed := range r.Session.ReplacedTexts {
+			visit(fieldKey("meeting", "", sealed.Field), sealed, replaced)
 		}
 	}
-	if r.Session != nil {
-		visitAll("meeting", "", standing, r.Session.Title, r.Session.Place)
-		visitAll("meeting", "", replaced, r.Session.ReplacedTexts...)
-	}
+
 	for _, d := range r.Decisions {
-		id := localIDOf(d.ID)
-		visitAll("decision", id, standing, d.StandingTexts()...)
-		visitAll("decision", id, replaced, d.OutdatedTexts()...)
-		visitAll("decision", id, struck, d.StruckTexts()...)
+		visitAll := func(texts []decider.Words, state versionState) {
+			for _, sealed := range texts {
+				visit(fieldKey("decision", localIDOf(d.ID), sealed.Field+d.OptionOf(sealed)), sealed, state)
+			}
+		}
+		visitAll(d.StandingTexts(), standing)
+		visitAll(d.OutdatedTexts(), replaced)
+		visitAll(d.StruckTexts(), struck)
 	}
 }
 
@@ -121,9 +124,11 @@ func revivedErasures(f *File, recorded *Recorded) (problems Problems) {
 func (e PastErasures) mayReviveIn(d Decision) bool {
 	textsByField := map[string][]string{
 		"question": {d.Question},
-		"title":    mapSlice(d.Options, func(option Option) string { return option.Title }),
 		"text":     mapSlice(d.Amendments, func(amendment Amendment) string { return amendment.Text }),
 		"reason":   mapSlice(d.Acts, func(act Act) string { return act.Reason }),
+	}
+	for _, option := range d.Options {
+		textsByField["title"+option.ID] = []string{option.Title}
 	}
 	if d.Charter != nil {
 		textsByField["ratifier"] = []string{d.Charter.Ratifier}
@@ -146,6 +151,19 @@ func (e PastErasures) mayRevive(key, text string) bool {
 	}
 
 	return slices.ContainsFunc(e[key], func(version string) bool {
-		return placeholder.IsErased(version) || version == markedtext.Ellipsis || markedtext.Fills(text, version)
+		return placeholder.IsErased(version) || version == markedtext.Ellipsis || markedtext.Fills(text, version) ||
+			hideDifferentNames(text, version)
 	})
+}
+
+// hideDifferentNames reports whether two texts with gaps can be the same text, which depends only on their ends.
+func hideDifferentNames(a, b string) bool {
+	piecesA, piecesB := strings.Split(a, markedtext.Ellipsis), strings.Split(b, markedtext.Ellipsis)
+	if len(piecesA) == 1 || len(piecesB) == 1 {
+		return false
+	}
+
+	firstA, firstB, lastA, lastB := piecesA[0], piecesB[0], piecesA[len(piecesA)-1], piecesB[len(piecesB)-1]
+	beginAlike := strings.HasPrefix(firstA, firstB) || strings.HasPrefix(firstB, firstA)
+	return beginAlike && (strings.HasSuffix(lastA, lastB) || strings.HasSuffix(lastB, lastA))
 }
