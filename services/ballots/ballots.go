@@ -93,7 +93,7 @@ type Service struct {
 	conn                 *nats.Conn
 	keys                 *keyStore
 	stream               *ballotStream
-	lastConfirmed        lastConfirmed
+	confirmed            confirmedCounts
 	aggregates           *aggregateCache
 	answers              answerFiles
 	erased               *erasurelist.Writer
@@ -131,7 +131,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		conn: o.Conn, clock: o.Clock, logger: cmp.Or(o.Logger, slog.Default()), allowAnonymousTokens: o.Blind,
 		answers: answerFiles{dir: o.AnswersDir, kek: o.KEK}, erased: o.Erased, isTestCopy: o.IsTestCopy,
 		boxes: map[string]*ballotBox{}, wakeup: make(chan struct{}, 1), done: make(chan struct{}),
-		lastConfirmed: lastConfirmed(o.Dir),
+		confirmed: confirmedCounts(o.Dir),
 	}
 	if s.clock == nil {
 		s.clock = time.Now
@@ -152,7 +152,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, err
 	}
 
-	if err := s.checkConfirmedBallots(ctx, o.AcceptsLoss); err != nil { // first, because reconcileAll may count a vote
+	if err := s.checkBoxes(ctx, o.AcceptsLoss); err != nil {
 		return nil, errors.Join(err, s.keys.db.Close())
 	}
 	if err := s.reconcileAll(ctx); err != nil {
@@ -381,11 +381,16 @@ func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*bal
 		if err != nil || key == nil {
 			return nil, err
 		}
-		s.boxes[id] = &ballotBox{stream: s.stream, lastConfirmed: s.lastConfirmed, key: key, paddedSize: paddedBytes}
-		s.boxes[id].reset()
+		s.boxes[id] = s.newBox(key, paddedBytes)
 	}
 
 	return s.boxes[id], nil
+}
+
+func (s *Service) newBox(key *ballotBoxKey, paddedBytes int) *ballotBox {
+	box := &ballotBox{stream: s.stream, confirmed: s.confirmed, key: key, paddedSize: paddedBytes}
+	box.reset()
+	return box
 }
 
 // The key goes first, so that the ballots are unreadable even if the process crashes in between.
@@ -399,12 +404,12 @@ func (s *Service) destroyBox(ctx context.Context, boxID string) error {
 	}
 	crashPoint("key destroyed")
 
-	if err := s.stream.purge(ctx, boxID); err != nil {
+	if err := errors.Join(s.confirmed.remove(boxID), s.stream.purge(ctx, boxID)); err != nil {
 		return err
 	}
 	crashPoint("purged")
 
-	return s.lastConfirmed.remove(boxID)
+	return nil
 }
 
 // turnout returns how many people have taken part in a secret vote or a questionnaire; req.Decision is the id of

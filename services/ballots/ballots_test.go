@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/nats-io/nats.go/jetstream"
+
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/ledgercall"
 	"tavolo/pkg/domain/decider/decidertest"
@@ -85,4 +87,22 @@ func TestVoteWithLostKeyIsAnnulled(t *testing.T) {
 	wantEqual(t, "phase", s.replayVote(t).Phase, decision.Cancelled)
 	wantEqual(t, "the log says that the key is lost", s.replayVote(t).KeyLost, true)
 	s.wantNothingLeft(t)
+}
+
+// An outside NATS server can lose messages while the service runs. A later ballot must not hide that.
+func TestVoteThatLostABallotIsNotCounted(t *testing.T) {
+	t.Parallel()
+	s := startVote(t)
+	for _, voter := range []string{"u1", "u2", "u2"} {
+		must(s.cast(newID(), voter, yes))(t)
+	}
+
+	conn := must(s.bus.Connect(bus.Box))(t)
+	defer conn.Close()
+	stream := must(must(jetstream.New(conn))(t).Stream(t.Context(), "BOX"))(t)
+	noError(t, stream.Purge(t.Context(), jetstream.WithPurgeKeep(1)))
+
+	must(s.cast(newID(), "u3", yes))(t)
+	wantRefusal(t, s.closeVote(vote, newID()), "folder/ballots-missing")
+	wantEqual(t, "phase", s.replayVote(t).Phase, decision.Open)
 }

@@ -46,10 +46,10 @@ type datedBallot struct {
 // encrypted ballots are stored in a JetStream stream. The struct caches who has voted and their receipts, but never
 // their choices.
 type ballotBox struct {
-	stream        *ballotStream
-	lastConfirmed lastConfirmed
-	key           *ballotBoxKey
-	paddedSize    int // length in bytes to which every ballot is padded
+	stream     *ballotStream
+	confirmed  confirmedCounts
+	key        *ballotBoxKey
+	paddedSize int // length in bytes to which every ballot is padded
 
 	// closeMu serializes counting and closing, and guards statsFailingSince.
 	closeMu sync.Mutex
@@ -63,6 +63,7 @@ type ballotBox struct {
 	isCacheCurrent bool                   // true once all stored ballots have been read
 	lastSequence   uint64                 // stream sequence of the last message read or written
 	ballots        map[string]datedBallot // the current ballot of each participant, without the choice
+	replacedCount  int                    // how many ballots those have replaced
 	marks          map[string]answerMark  // the same entries, for the turnout of a questionnaire
 	closeCommand   *commandv1.Command     // the command that closed the box; nil while it is open
 }
@@ -70,7 +71,7 @@ type ballotBox struct {
 // reset clears the cached ballots, so that the next load reads the ballot box from JetStream again. The caller must
 // hold b.mu.
 func (b *ballotBox) reset() {
-	b.isCacheCurrent, b.lastSequence = false, 0
+	b.isCacheCurrent, b.lastSequence, b.replacedCount = false, 0, 0
 	b.ballots, b.marks = map[string]datedBallot{}, map[string]answerMark{}
 	b.closeCommand = nil
 }
@@ -78,11 +79,13 @@ func (b *ballotBox) reset() {
 // readNewer reads the messages after b.lastSequence from the stream, updates the state of the box, and passes each
 // decrypted ballot to visit. The caller must hold b.mu.
 func (b *ballotBox) readNewer(ctx context.Context, visit func(*storedBallot)) error {
+	noted := b.confirmed.read(b.key.boxID)
 	for {
-		msg, err := b.stream.next(ctx, allSubjects(b.key.boxID), b.lastSequence+1)
+		msg, err := b.stream.next(ctx, b.key.boxID, b.lastSequence+1)
 		if errors.Is(err, jetstream.ErrMsgNotFound) {
-			b.isCacheCurrent = true
-			return nil
+			err = b.checkComplete(noted)
+			b.isCacheCurrent = err == nil
+			return err
 		}
 		if err != nil {
 			return fmt.Errorf("ballots: read ballots from the stream: %w", err)
@@ -113,6 +116,7 @@ func (b *ballotBox) readNewer(ctx context.Context, visit func(*storedBallot)) er
 func (b *ballotBox) cacheBallot(ballot *storedBallot, sequence uint64, chosenAt time.Time) {
 	withoutChoice := &storedBallot{InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced}
 	b.lastSequence = sequence
+	b.replacedCount += len(ballot.Replaced) - len(b.ballots[ballot.Participant].GetReplaced())
 	b.marks[ballot.Participant] = markOf(ballot, sequence)
 	b.ballots[ballot.Participant] = datedBallot{withoutChoice, chosenAt}
 }
@@ -194,7 +198,7 @@ func (b *ballotBox) putAll(ctx context.Context, ballots []incomingBallot) []erro
 			for _, ballot := range accepted {
 				b.cacheBallot(ballot.storedBallot, ack.Sequence, ballot.chosenAt)
 			}
-			b.lastConfirmed.note(b.key.boxID, ack.Sequence)
+			b.confirmed.note(b.key.boxID, b.confirmedCount())
 			crashPoint("ballot")
 			return refusals
 		}

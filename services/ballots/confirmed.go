@@ -4,109 +4,111 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
-	"github.com/nats-io/nats.go/jetstream"
-
 	"tavolo/pkg/domain/decider"
 )
 
-// A stream that has lost its end looks like one that got fewer ballots. So a file beside the keys notes the sequence of
-// each box's last confirmed ballot. It is never synced, because a value that a power cut sets back is still a true
-// lower bound.
+// A stream that has lost messages looks like one that got fewer ballots. So a file beside the keys notes how many each
+// box has confirmed, including those that were replaced. It is never synced, because a count that a power cut sets
+// back is still a true lower bound.
 
 const (
-	lastConfirmedSuffix = ".last"
-	sequenceBytes       = 8
+	codeMissing     = "folder/ballots-missing"
+	confirmedSuffix = ".count"
+	confirmedBytes  = 8
 )
 
-// lastConfirmed is the folder of those files. Each has the sequence and its complement, which shows damage.
-type lastConfirmed string
+// confirmedCounts is the folder of those files. Each has the count and its complement, which shows damage.
+type confirmedCounts string
 
-func (dir lastConfirmed) path(boxID string) string {
-	return filepath.Join(string(dir), boxID+lastConfirmedSuffix)
+func (dir confirmedCounts) path(boxID string) string {
+	return filepath.Join(string(dir), boxID+confirmedSuffix)
 }
 
 // note must not fail a ballot that is stored. It does not truncate the file, which would make ext4 write it at once.
-func (dir lastConfirmed) note(boxID string, sequence uint64) {
+func (dir confirmedCounts) note(boxID string, count uint64) {
 	file, err := os.OpenFile(dir.path(boxID), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
 		return
 	}
-	_, _ = file.Write(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, sequence), ^sequence))
+	_, _ = file.Write(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, count), ^count))
 	_ = file.Close()
 }
 
 // read returns 0 if the file is missing or damaged.
-func (dir lastConfirmed) read(boxID string) uint64 {
+func (dir confirmedCounts) read(boxID string) uint64 {
 	data, err := os.ReadFile(dir.path(boxID))
-	if err != nil || len(data) != 2*sequenceBytes {
+	if err != nil || len(data) != 2*confirmedBytes {
 		return 0
 	}
 
-	sequence := binary.BigEndian.Uint64(data)
-	if binary.BigEndian.Uint64(data[sequenceBytes:]) != ^sequence {
+	count := binary.BigEndian.Uint64(data)
+	if binary.BigEndian.Uint64(data[confirmedBytes:]) != ^count {
 		return 0
 	}
-	return sequence
+	return count
 }
 
-func (dir lastConfirmed) remove(boxID string) error {
+func (dir confirmedCounts) remove(boxID string) error {
 	if err := os.Remove(dir.path(boxID)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
 }
 
-// checkConfirmedBallots refuses the start if a box lacks its last confirmed ballot. If the operator accepts that loss,
-// it destroys the key of that box, so that its vote is annulled and never counted in part.
-func (s *Service) checkConfirmedBallots(ctx context.Context, acceptsLoss bool) error {
-	files, err := os.ReadDir(string(s.lastConfirmed))
-	if err != nil {
-		return err
+func (dir confirmedCounts) removeExcept(keys []*ballotBoxKey) error {
+	hasKey := map[string]bool{}
+	for _, key := range keys {
+		hasKey[key.boxID] = true
 	}
 
+	files, err := os.ReadDir(string(dir))
 	for _, file := range files {
-		boxID, isOfBox := strings.CutSuffix(file.Name(), lastConfirmedSuffix)
-		if !isOfBox {
-			continue
+		if boxID, isCount := strings.CutSuffix(file.Name(), confirmedSuffix); isCount && !hasKey[boxID] {
+			err = errors.Join(err, dir.remove(boxID))
 		}
+	}
+	return err
+}
 
-		key, err := s.keys.find(ctx, boxID)
-		if err != nil {
-			return err
-		}
-		if key == nil {
-			err = s.lastConfirmed.remove(boxID)
-		} else {
-			err = s.checkBox(ctx, key, acceptsLoss)
-		}
-		if err != nil {
-			return err
-		}
+// confirmedCount counts each participant's ballot and those that it replaced. The caller must hold b.mu.
+func (b *ballotBox) confirmedCount() uint64 { return uint64(len(b.ballots) + b.replacedCount) }
+
+// checkComplete takes the count that was noted before the box was read, because another process may have added to both
+// since. If the file has gone meanwhile, the box was purged. The caller must hold b.mu.
+func (b *ballotBox) checkComplete(noted uint64) error {
+	if b.confirmedCount() < noted && b.confirmed.read(b.key.boxID) > 0 {
+		return decider.Refuse(codeMissing, "workspace", b.key.workspace)
 	}
 	return nil
 }
 
-func (s *Service) checkBox(ctx context.Context, key *ballotBoxKey, acceptsLoss bool) error {
-	sequence := s.lastConfirmed.read(key.boxID)
-	if sequence == 0 {
+// checkBoxes refuses the start if a box lacks a confirmed ballot. If the operator accepts that loss, it destroys the key
+// of that box, so that its vote is annulled. It leaves other errors to the requests that they concern.
+func (s *Service) checkBoxes(ctx context.Context, acceptsLoss bool) error {
+	keys, err := s.keys.list(ctx)
+	if err != nil {
+		s.logger.Warn("ballots: failed to check the open votes for missing ballots", "error", err)
 		return nil
 	}
 
-	// Only a later ballot replaces one, so a whole box has this ballot or a later one.
-	_, err := s.stream.next(ctx, ballotSubject(key.boxID, ">"), sequence)
-	switch {
-	case err == nil:
-		return nil
-	case !errors.Is(err, jetstream.ErrMsgNotFound):
-		return fmt.Errorf("ballots: read the last confirmed ballot: %w", err)
-	case !acceptsLoss:
-		return decider.Refuse("folder/ballots-missing", "workspace", key.workspace)
+	for _, key := range keys {
+		box := s.newBox(key, 0)
+		switch err := box.load(ctx); {
+		case err == nil:
+			s.confirmed.note(key.boxID, box.confirmedCount()) // a power cut or an earlier version has left a lower count
+		case decider.CodeOf(err) != codeMissing:
+		case !acceptsLoss:
+			return err
+		default:
+			if err := s.destroyBox(ctx, key.boxID); err != nil {
+				return err
+			}
+		}
 	}
-	return s.destroyBox(ctx, key.boxID)
+	return s.confirmed.removeExcept(keys)
 }

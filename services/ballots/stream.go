@@ -74,9 +74,9 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 	return &ballotStream{js, stream, o.Conn}, err
 }
 
-func (s *ballotStream) next(ctx context.Context, subjects string, from uint64) (*jetstream.RawStreamMsg, error) {
+func (s *ballotStream) next(ctx context.Context, boxID string, from uint64) (*jetstream.RawStreamMsg, error) {
 	return bus.AwaitLeader(ctx, s.js.Conn(), func(ctx context.Context) (*jetstream.RawStreamMsg, error) {
-		return s.stream.GetMsg(ctx, from, jetstream.WithGetMsgSubject(subjects))
+		return s.stream.GetMsg(ctx, from, jetstream.WithGetMsgSubject(allSubjects(boxID)))
 	})
 }
 

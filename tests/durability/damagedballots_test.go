@@ -51,12 +51,13 @@ func TestDamagedSecretBallots(t *testing.T) {
 		}
 	})
 
-	for name, loseEnd := range map[string]func(ballots []byte) []byte{
+	for name, lose := range map[string]func(ballots []byte) []byte{
 		"a flipped bit in the last ballot": func(ballots []byte) []byte {
 			ballots[len(ballots)-20] ^= 1
 			return ballots
 		},
 		"a cut between two ballots": func(ballots []byte) []byte { return ballots[:len(ballots)/3*2] },
+		"no first ballots":          func(ballots []byte) []byte { return ballots[len(ballots)/3:] },
 		"an empty file":             func([]byte) []byte { return nil },
 		"zeros in place of the second half": func(ballots []byte) []byte {
 			clear(ballots[len(ballots)/2:])
@@ -69,7 +70,7 @@ func TestDamagedSecretBallots(t *testing.T) {
 				if isAfterStop {
 					launch.Start(data).Stop()
 				}
-				rewriteBallots(t, data, loseEnd)
+				rewriteBallots(t, data, lose)
 
 				for range 2 { // the first attempt must not make the loss invisible
 					ExpectTexts(t, "the start", launch.FailedStart(data), "(folder/ballots-missing)", "accept-loss")
