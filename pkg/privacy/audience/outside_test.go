@@ -32,7 +32,8 @@ func TestOutsidersGetNoPlaceThatOpensACall(t *testing.T) {
 		"Info 06.68.35.21.14": false, "Sala 2 (0481/53421)": false, "347\u00a0123\u00a04567": false, "347 – 123 – 4567": false,
 		"Info (0481) 53421": false, "347\u2011123\u20114567": false, "On line, ortensia": false, "Videoriunione ortensia": false,
 		"A distanza (stanza Lago)": false, "GoogleMeet ortensia": false, "example.work/lago": false,
-		"Via Verdi 34/36 - 20121 Milano":  true,
+		"Via Verdi 34/36 - 20121 Milano": true,
+		"Info (02) 64 44 21":             false, "Hangouts, ortensia": false,
 		"Sala blu (chiave in portineria)": true, "Via Po 15, cod. postale 20121": true, "Sala Meeting, ore 09.30-12.30": true,
 		"Sala 2, 12.03.2027, 15.00-17.30": true, "S.S. 16 km 101,500": true,
 	} {
