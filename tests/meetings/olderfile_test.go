@@ -89,6 +89,7 @@ func TestEditedOlderFileBringsNoErasedNameBack(t *testing.T) {
 		Workspace: DSM, Initiative: Orari, Participant: e.ids["Teodora"], Reason: "Lo chiede", AtOnce: true,
 	})
 	Until(t, "Teodora is erased", func() bool { return FindParticipant(e.operator.Initiative(), e.ids["Teodora"]).Forgotten })
+	Until(t, "her keys are gone", func() bool { return !strings.Contains(e.server.ImportBaseline("vecchio"), "Teodora") })
 
 	older := strings.Replace(namesTeodora, ", name: Teodora", "", 1) // the list must not name an erased person
 	for _, oldNew := range [][]string{

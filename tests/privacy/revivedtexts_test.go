@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/bus"
-	"tavolo/pkg/bus/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -59,16 +57,7 @@ func (r *wordingRecord) eraseInPastMeeting(word string) {
 func (r *wordingRecord) eraseUgo(member, localSession string) {
 	r.T.Helper()
 	r.erase(member)
-
-	conn, err := r.Node.Dial(bus.Operator)
-	if err != nil {
-		r.T.Fatal(err)
-	}
-	Until(r.T, "an earlier text has the gap", func() bool {
-		request := &apiv1.RecordedRequest{Workspace: DSM, Initiative: Orari, Session: localSession}
-		recorded, err := bus.Call(r.T.Context(), conn, query.Recorded, request)
-		return err == nil && strings.Contains(string(recorded.Recorded), "PastErasures")
-	})
+	Until(r.T, "an earlier text has the gap", func() bool { return strings.Contains(r.ImportBaseline(localSession), "PastErasures") })
 }
 
 func TestOldFileRevivesNoReplacedText(t *testing.T) {

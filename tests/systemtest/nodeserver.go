@@ -22,6 +22,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -98,6 +99,18 @@ func (srv *NodeServer) AwaitViews() {
 		return
 	}
 	awaitViews(srv.T, srv.operator, "")
+}
+
+// ImportBaseline returns the JSON with which an import compares a file about a meeting of Orari. It has an erased name
+// until its keys are destroyed, a moment after the group shows the person as erased.
+func (srv *NodeServer) ImportBaseline(localSession string) string {
+	srv.T.Helper()
+	request := &apiv1.RecordedRequest{Workspace: DSM, Initiative: Orari, Session: localSession}
+	response, err := bus.Call(audience.ForProgram(srv.T.Context()), srv.operator, query.Recorded, request)
+	if err != nil {
+		srv.T.Fatal(err)
+	}
+	return string(response.Recorded)
 }
 
 func (srv *NodeServer) Stop() {
