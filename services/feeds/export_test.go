@@ -27,6 +27,12 @@ func (s *Service) DeliverNext(webhookID string) (time.Duration, error) {
 	return s.deliverNext(s.ctx, webhookID)
 }
 
+// HasSentSummary reports whether the service has recorded a summary of any list.
+func (s *Service) HasSentSummary() (bool, error) {
+	lists, err := s.followers.read(s.ctx, `checked > 0`)
+	return len(lists) > 0, err
+}
+
 // SendSummary sends the summary of the only list, whether or not it is due, and returns the sequences of its entries.
 func (s *Service) SendSummary() (sequences []uint64, err error) {
 	lists, err := s.followers.read(s.ctx, `confirmed > 0`)

@@ -60,30 +60,39 @@ func TestSummary_HasWhatWaitedWhileItsGroupWasPrivate(t *testing.T) {
 	t.Parallel()
 
 	s := newFollowerServer(t)
-	s.release("w", 1)
-	s.advanceClock(8 * day)
 	s.subscribe("t", nil)
+	release := func(sequence uint64) {
+		s.release("w", sequence)
+		eventually(t, "the entry", func() bool { return s.pull("t", 0, 50).CompleteTo == sequence })
+	}
+	release(1)
+	s.advanceClock(8 * day)
+	release(2)
+
 	mustSend(s.testServer, feedcall.Follow, &feedv1.FollowRequest{Follower: &feedv1.Follower{
 		Address: ada, Filter: &feedv1.PublicFilter{Workspace: "w", Initiative: "i"}, Language: "it",
 		Frequency: feedv1.Frequency_FREQUENCY_WEEKLY,
 	}})
-	s.confirmAll(s.nextLink())
+	link := s.nextLink()
+	s.setClosed("w", true)
+	s.confirmAll(link)
+	eventually(t, "the first summary, which the confirmation starts", func() bool {
+		return must[bool](t)(s.service.HasSentSummary())
+	})
 
 	for i, step := range []struct {
 		isPrivate bool
 		want      []uint64
 	}{
-		{true, nil}, {true, nil}, {false, []uint64{4, 3, 2}}, // the first entry is older than the first summary's week
+		{true, nil}, {false, []uint64{4, 3, 2}}, // the first entry is older than the first summary's week
 		{true, nil}, {false, []uint64{6, 5}},
 		{false, []uint64{7}},
 	} {
-		sequence := uint64(i + 2)
-		s.release("w", sequence)
-		eventually(t, "the entry", func() bool { return s.pull("t", 0, 50).CompleteTo == sequence })
+		release(uint64(i + 3))
 		s.setClosed("w", step.isPrivate)
 
 		if d := cmp.Diff(step.want, must[[]uint64](t)(s.service.SendSummary())); d != "" {
-			t.Errorf("entries of summary %d (-want +got):\n%s", i+1, d)
+			t.Errorf("entries of summary %d (-want +got):\n%s", i+2, d)
 		}
 	}
 }
