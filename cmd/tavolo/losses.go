@@ -11,6 +11,7 @@ import (
 	"tavolo/cmd/tavolo/monitor"
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/failedwrites"
 )
 
 // findLoss returns the field of losses that lets a start pass a refusal, and the flag that sets it. The field is nil if
@@ -21,7 +22,7 @@ func findLoss(losses *datadir.AcceptedLosses, code string) (field *bool, flag st
 		"folder/behind-backup", "folder/outside-log-changed", "folder/outside-log-empty", "folder/outside-log-missing",
 		"folder/restore-unfinished":
 		return &losses.LostLog, "--accept-lost-log"
-	case "folder/ballots-damaged", "folder/ballots-missing":
+	case "folder/ballots-damaged", failedwrites.CodeLostBallots:
 		return &losses.LostBallots, "--accept-lost-ballots"
 	case "folder/keys-missing", "folder/keys-older":
 		return &losses.LostKeys, "--accept-lost-keys"

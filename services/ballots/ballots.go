@@ -381,14 +381,18 @@ func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*bal
 		if err != nil || key == nil {
 			return nil, err
 		}
-		s.boxes[id] = s.newBox(key, paddedBytes)
+		s.boxes[id] = s.newBox(key)
 	}
 
-	return s.boxes[id], nil
+	box := s.boxes[id]
+	if box.paddedSize == 0 { // the start reads the boxes before it knows their votes
+		box.paddedSize = paddedBytes
+	}
+	return box, nil
 }
 
-func (s *Service) newBox(key *ballotBoxKey, paddedBytes int) *ballotBox {
-	box := &ballotBox{stream: s.stream, confirmed: s.confirmed, key: key, paddedSize: paddedBytes}
+func (s *Service) newBox(key *ballotBoxKey) *ballotBox {
+	box := &ballotBox{stream: s.stream, confirmed: s.confirmed, key: key}
 	box.reset()
 	return box
 }

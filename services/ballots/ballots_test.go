@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/bus/call/ledgercall"
 	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/storage/failedwrites"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -93,6 +94,7 @@ func TestVoteWithLostKeyIsAnnulled(t *testing.T) {
 func TestVoteThatLostABallotIsNotCounted(t *testing.T) {
 	t.Parallel()
 	s := startVote(t)
+	t.Cleanup(failedwrites.Watch(s.serviceConn, bus.Ballots))
 	for _, voter := range []string{"u1", "u2", "u2"} {
 		must(s.cast(newID(), voter, yes))(t)
 	}
@@ -103,6 +105,10 @@ func TestVoteThatLostABallotIsNotCounted(t *testing.T) {
 	noError(t, stream.Purge(t.Context(), jetstream.WithPurgeKeep(1)))
 
 	must(s.cast(newID(), "u3", yes))(t)
-	wantRefusal(t, s.closeVote(vote, newID()), "folder/ballots-missing")
+	wantRefusal(t, s.closeVote(vote, newID()), "ballots/missing")
 	wantEqual(t, "phase", s.replayVote(t).Phase, decision.Open)
+	wantRefusal(t, failedwrites.Check(t.Context(), s.serviceConn), "folder/ballots-missing")
+
+	noError(t, s.sendAll(&commandv1.CancelVoting{Workspace: "dsm", Decision: vote, Reason: sealedText}))
+	waitUntil(t, "the check passes", func() bool { return failedwrites.Check(t.Context(), s.serviceConn) == nil })
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/failedwrites"
 )
 
 // A stream that has lost messages looks like one that got fewer ballots. So a file beside the keys notes how many each
@@ -17,10 +18,12 @@ import (
 // back is still a true lower bound.
 
 const (
-	codeMissing     = "folder/ballots-missing"
 	confirmedSuffix = ".count"
 	confirmedBytes  = 8
 )
+
+// errMissing is for those who vote or count. The operator gets failedwrites.CodeLostBallots, from the checks or the start.
+var errMissing error = decider.Refuse("ballots/missing")
 
 // confirmedCounts is the folder of those files. Each has the count and its complement, which shows damage.
 type confirmedCounts string
@@ -32,11 +35,11 @@ func (dir confirmedCounts) path(boxID string) string {
 // note must not fail a ballot that is stored. It does not truncate the file, which would make ext4 write it at once.
 func (dir confirmedCounts) note(boxID string, count uint64) {
 	file, err := os.OpenFile(dir.path(boxID), os.O_WRONLY|os.O_CREATE, 0o600)
-	if err != nil {
-		return
+	if err == nil {
+		_, err = file.Write(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, count), ^count))
+		err = errors.Join(err, file.Close())
 	}
-	_, _ = file.Write(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, count), ^count))
-	_ = file.Close()
+	failedwrites.NoteFile(dir.path(boxID), 0, err)
 }
 
 // read returns 0 if the file is missing or damaged.
@@ -81,10 +84,19 @@ func (b *ballotBox) confirmedCount() uint64 { return uint64(len(b.ballots) + b.r
 // checkComplete takes the count that was noted before the box was read, because another process may have added to both
 // since. If the file has gone meanwhile, the box was purged. The caller must hold b.mu.
 func (b *ballotBox) checkComplete(noted uint64) error {
-	if b.confirmedCount() < noted && b.confirmed.read(b.key.boxID) > 0 {
-		return decider.Refuse(codeMissing, "workspace", b.key.workspace)
+	counts, boxID := b.confirmed, b.key.boxID // the retest must not keep the key in memory
+	checkPurged := func(context.Context) error {
+		if counts.read(boxID) > 0 {
+			return errMissing
+		}
+		return nil
 	}
-	return nil
+	if b.confirmedCount() >= noted || counts.read(boxID) == 0 {
+		return nil
+	}
+
+	failedwrites.NoteLostBallots(b.stream.serviceConn, b.key.workspace, boxID, checkPurged)
+	return errMissing
 }
 
 // checkBoxes refuses the start if a box lacks a confirmed ballot. If the operator accepts that loss, it destroys the key
@@ -97,13 +109,14 @@ func (s *Service) checkBoxes(ctx context.Context, acceptsLoss bool) error {
 	}
 
 	for _, key := range keys {
-		box := s.newBox(key, 0)
+		box := s.newBox(key)
 		switch err := box.load(ctx); {
 		case err == nil:
 			s.confirmed.note(key.boxID, box.confirmedCount()) // a power cut or an earlier version has left a lower count
-		case decider.CodeOf(err) != codeMissing:
+			s.boxes[key.boxID] = box
+		case !errors.Is(err, errMissing):
 		case !acceptsLoss:
-			return err
+			return decider.Refuse(failedwrites.CodeLostBallots, "workspace", key.workspace)
 		default:
 			if err := s.destroyBox(ctx, key.boxID); err != nil {
 				return err

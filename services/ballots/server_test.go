@@ -63,6 +63,7 @@ type testServer struct {
 	dir          string
 	bus          *bus.Server
 	gateway      *nats.Conn
+	serviceConn  *nats.Conn // of the last service that started
 	log          *eventlog.Log
 	services     []*ballots.Service
 	close        func()       // may be called more than once
@@ -161,7 +162,7 @@ func (s *testServer) startService(o serverOptions) error {
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
 	})
 	if err == nil {
-		s.services = append(s.services, service)
+		s.services, s.serviceConn = append(s.services, service), conn
 	}
 
 	return err

@@ -69,7 +69,7 @@ func (g *Gateway) callRoll(ctx context.Context, services ...string) *rollCall {
 
 	for _, err := range append(writeErrs, ownWriteErr) {
 		failure, ok := errors.AsType[*decider.Refusal](err)
-		if ok && (failure.Code == failedwrites.Code || failure.Code == failedwrites.CodeDamagedRecord) {
+		if ok && failedwrites.IsFailure(failure.Code) {
 			roll.failedWrites = append(roll.failedWrites, failure)
 		}
 	}

@@ -58,8 +58,12 @@ func withoutStore(err error) error {
 	if failure, ok := err.(*decider.Refusal); ok && failure.Code == failedwrites.Code {
 		return decider.Refuse("gateway/write-failed", "service", failure.Args["service"])
 	}
-	if decider.CodeOf(err) == failedwrites.CodeDamagedRecord {
+
+	switch decider.CodeOf(err) {
+	case failedwrites.CodeDamagedRecord:
 		return decider.Refuse("gateway/record-damaged")
+	case failedwrites.CodeLostBallots:
+		return decider.Refuse("ballots/missing")
 	}
 	return err
 }

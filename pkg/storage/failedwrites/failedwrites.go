@@ -22,6 +22,14 @@ const Code = "upkeep/write-failed"
 // "workspace" lists them.
 const CodeDamagedRecord = "upkeep/record-damaged"
 
+// CodeLostBallots is the error code of Check if only ballot boxes fail. Its argument "workspace" lists their workspaces.
+const CodeLostBallots = "folder/ballots-missing"
+
+// IsFailure reports whether code is one that Check returns.
+func IsFailure(code string) bool {
+	return code == Code || code == CodeDamagedRecord || code == CodeLostBallots
+}
+
 const (
 	// retestInterval is the least time between two retests of a store, because anyone may request /readyz.
 	retestInterval = time.Second
@@ -41,8 +49,8 @@ type service struct {
 }
 
 type failure struct {
-	store    string // what the operator reads; a file's own name could identify a person
-	isRecord bool   // store is the id of a workspace whose record is damaged
+	code     string
+	store    string // the store or workspace that the operator reads; a file's own name could identify a person
 	retest   Retest
 	testedAt time.Time
 	testing  chan struct{} // nil unless a retest is running
@@ -74,21 +82,25 @@ func Watch(conn any, name string, paths ...string) (stop func()) {
 
 // NoteStream records that the service on conn has failed to write to a stream.
 func NoteStream(conn any, stream string, retest Retest) {
-	mu.Lock()
-	defer mu.Unlock()
-
-	if owner := services[conn]; owner != nil {
-		owner.failures[stream] = &failure{store: "NATS (" + stream + ")", retest: retest}
-	}
+	note(conn, stream, &failure{code: Code, store: "NATS (" + stream + ")", retest: retest})
 }
 
 // NoteDamagedRecord records that the service on conn cannot write to a workspace, because its record has a gap.
 func NoteDamagedRecord(conn any, workspace string, retest Retest) {
+	note(conn, "record of "+workspace, &failure{code: CodeDamagedRecord, store: workspace, retest: retest})
+}
+
+// NoteLostBallots records that the service on conn cannot count a box, because it lacks confirmed ballots.
+func NoteLostBallots(conn any, workspace, box string, retest Retest) {
+	note(conn, "box "+box, &failure{code: CodeLostBallots, store: workspace, retest: retest})
+}
+
+func note(conn any, key string, failed *failure) {
 	mu.Lock()
 	defer mu.Unlock()
 
 	if owner := services[conn]; owner != nil {
-		owner.failures["record of "+workspace] = &failure{store: workspace, isRecord: true, retest: retest}
+		owner.failures[key] = failed
 	}
 }
 
@@ -102,7 +114,7 @@ func NotePath(path string, retest Retest) {
 	for _, owner := range services {
 		for _, owned := range owner.paths {
 			if path == owned || strings.HasPrefix(path, owned+string(filepath.Separator)) {
-				owner.failures[path] = &failure{store: owned, retest: retest}
+				owner.failures[path] = &failure{code: Code, store: owned, retest: retest}
 			}
 		}
 	}
@@ -133,11 +145,14 @@ func Check(ctx context.Context, conn any) error {
 		}
 	}
 
-	switch stores, records := watched.failingStores(); {
-	case len(stores) > 0:
-		return decider.Refuse(Code, "service", watched.name, "store", strings.Join(stores, ", "))
-	case len(records) > 0:
-		return decider.Refuse(CodeDamagedRecord, "workspace", strings.Join(records, ", "))
+	if stores := watched.listFailing(Code); stores != "" {
+		return decider.Refuse(Code, "service", watched.name, "store", stores)
+	}
+	if workspaces := watched.listFailing(CodeDamagedRecord); workspaces != "" {
+		return decider.Refuse(CodeDamagedRecord, "workspace", workspaces)
+	}
+	if workspaces := watched.listFailing(CodeLostBallots); workspaces != "" {
+		return decider.Refuse(CodeLostBallots, "workspace", workspaces)
 	}
 	return nil
 }
@@ -173,21 +188,19 @@ func (s *service) retest(key string, failed *failure) {
 	failed.testing, failed.testedAt = nil, time.Now()
 }
 
-func (s *service) failingStores() (stores, records []string) {
+func (s *service) listFailing(code string) string {
 	mu.Lock()
 	defer mu.Unlock()
 
+	var stores []string
 	for _, failed := range s.failures {
-		if failed.isRecord {
-			records = append(records, failed.store)
-		} else {
+		if failed.code == code {
 			stores = append(stores, failed.store)
 		}
 	}
 
 	slices.Sort(stores)
-	slices.Sort(records)
-	return slices.Compact(stores), records
+	return strings.Join(slices.Compact(stores), ", ")
 }
 
 type inquiryKey struct{}
