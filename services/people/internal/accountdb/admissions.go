@@ -3,6 +3,7 @@ package accountdb
 import (
 	"database/sql"
 	"slices"
+	"strings"
 	"time"
 
 	"tavolo/pkg/domain/decider"
@@ -40,6 +41,12 @@ func DeviceHolder(id string) Holder { return Holder(devicePrefix + id) }
 
 // ChannelHolder returns the Holder of an address for notices.
 func ChannelHolder(id string) Holder { return Holder(channelPrefix + id) }
+
+// Device returns the id of a holder that is a device.
+func (h Holder) Device() (id string, ok bool) { return strings.CutPrefix(string(h), devicePrefix) }
+
+// Channel returns the id of a holder that is an address for notices.
+func (h Holder) Channel() (id string, ok bool) { return strings.CutPrefix(string(h), channelPrefix) }
 
 type scopeKey struct{ workspace, initiative string }
 

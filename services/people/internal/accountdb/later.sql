@@ -37,6 +37,20 @@ CREATE TRIGGER IF NOT EXISTS end_questions AFTER DELETE ON device_person BEGIN
 	DELETE FROM question WHERE account = OLD.account AND asker = OLD.device AND kept = 0;
 END;
 
+-- The rights that were given in a person's name while her devices asked about a new one.
+CREATE TABLE IF NOT EXISTS questioned_right (
+	giver      TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	mark       TEXT NOT NULL,      -- as question.mark
+	account    TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,
+	former_may INTEGER             -- NULL: there was no membership
+) STRICT;
+
+CREATE TRIGGER IF NOT EXISTS settle_rights AFTER DELETE ON question BEGIN
+	DELETE FROM questioned_right WHERE giver = OLD.account AND giver NOT IN (SELECT account FROM question);
+END;
+
 -- Earlier versions kept one request for each device here. Each start moves its rows to the table request.
 CREATE TABLE IF NOT EXISTS asked_back (
 	device     TEXT PRIMARY KEY REFERENCES device (id) ON DELETE CASCADE,

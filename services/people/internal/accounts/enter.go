@@ -29,6 +29,8 @@ type acceptInvitationRequest struct {
 	device     accountdb.Device
 	invitation Invitation
 	resp       *peoplev1.EnterResponse
+	// admittedBy is the account of the facilitator who lets a waiting newcomer in.
+	admittedBy string
 	// meetingRuns is set if the invitation's session is open.
 	meetingRuns bool
 	// hasChangedRequests is set if the list of those who wait for a facilitator has changed.
@@ -285,6 +287,18 @@ func (e *acceptInvitationRequest) addExtraWorkspaces(account string, workspaces 
 }
 
 func (e *acceptInvitationRequest) raiseGrant(member accountdb.Membership) error {
+	inviter, isInviterKnown, err := e.findInviter()
+	if err != nil {
+		return err
+	}
+	giver := accountdb.Giver{Account: inviter, Mark: e.invitation.id}
+	if e.admittedBy != "" {
+		giver = accountdb.Giver{Account: e.admittedBy, Mark: accountdb.NewID()}
+	}
+	if err := e.tx.NoteRightGiven(giver, member, e.invitation.grant); err != nil {
+		return err
+	}
+
 	current := expiringGrant{grant: member.Grant}
 	member.Grant = max(member.Grant, e.invitation.grant)
 	if err := e.tx.SaveMembership(member); err != nil {
@@ -294,13 +308,13 @@ func (e *acceptInvitationRequest) raiseGrant(member accountdb.Membership) error 
 		return nil
 	}
 
-	if e.invitation.grant >= current.grant {
-		if err := e.noteGiver(member); err != nil {
+	if isInviterKnown && e.invitation.grant >= current.grant {
+		if err := e.tx.SetGiver(member, inviter); err != nil {
 			return err
 		}
 	}
 
-	_, err := e.tx.Query(`SELECT ends FROM right_term WHERE account = ? AND workspace = ? AND initiative = ''`,
+	_, err = e.tx.Query(`SELECT ends FROM right_term WHERE account = ? AND workspace = ? AND initiative = ''`,
 		member.Account, member.Workspace).Find(&current.expiresAt)
 	if err != nil {
 		return err
@@ -314,15 +328,11 @@ func (e *acceptInvitationRequest) raiseGrant(member accountdb.Membership) error 
 	return nil
 }
 
-// noteGiver stores nothing if it is not known who made the invitation.
-func (e *acceptInvitationRequest) noteGiver(member accountdb.Membership) error {
-	var giver string
-	isKnown, err := e.tx.Query(`SELECT coalesce(giver, '') FROM invitation_giver WHERE invitation = ?`, e.invitation.id).
-		Find(&giver)
-	if err != nil || !isKnown {
-		return err
-	}
-	return e.tx.SetGiver(member, giver)
+// findInviter returns the account that made the invitation, or "" for the operator.
+func (e *acceptInvitationRequest) findInviter() (account string, isKnown bool, err error) {
+	isKnown, err = e.tx.Query(`SELECT coalesce(giver, '') FROM invitation_giver WHERE invitation = ?`, e.invitation.id).
+		Find(&account)
+	return account, isKnown, err
 }
 
 // expiringGrant is a workspace-wide permission together with its expiry.

@@ -125,7 +125,7 @@ func (e *acceptInvitationRequest) dropOwnRequest(account string) error {
 //
 // It fails with account/back-unknown if it lets no one in.
 func AdmitNewcomers(
-	ctx context.Context, db *accountdb.DB, answer *apiv1.ConfirmReturnRequest,
+	ctx context.Context, db *accountdb.DB, answer *apiv1.ConfirmReturnRequest, facilitator string,
 ) (*peoplev1.ConfirmResponse, error) {
 	if len(answer.NewcomerIds) > accountdb.MaxRequests {
 		return nil, valid.ErrMalformed
@@ -140,7 +140,7 @@ func AdmitNewcomers(
 			if waiting, err = findNewcomer(db, tx, answer, id); err != nil {
 				return err
 			}
-			pending, err = enrolments{db}.admit(ctx, tx, waiting)
+			pending, err = enrolments{db}.admit(ctx, tx, waiting, facilitator)
 			return err
 		})
 
@@ -192,7 +192,9 @@ func findNewcomer(db *accountdb.DB, tx *accountdb.Tx, answer *apiv1.ConfirmRetur
 }
 
 // admit returns what the gateway must record. The invitation may have expired while the newcomer waited.
-func (s enrolments) admit(ctx context.Context, tx *accountdb.Tx, waiting newcomer) ([]*peoplev1.Owed, error) {
+func (s enrolments) admit(
+	ctx context.Context, tx *accountdb.Tx, waiting newcomer, facilitator string,
+) ([]*peoplev1.Owed, error) {
 	invitation, err := findInvitationWhere(tx.Conn, `id = ?`, waiting.invitation)
 	if err != nil {
 		return nil, err
@@ -212,7 +214,7 @@ func (s enrolments) admit(ctx context.Context, tx *accountdb.Tx, waiting newcome
 
 	request := &acceptInvitationRequest{
 		ctx: ctx, enrolments: s, tx: tx, signUpForm: waiting.form, device: device, invitation: invitation,
-		resp: &peoplev1.EnterResponse{},
+		resp: &peoplev1.EnterResponse{}, admittedBy: facilitator,
 	}
 	request.device.Account = cmp.Or(waiting.account, device.Account)
 	account, err := request.findOrCreateAccount()

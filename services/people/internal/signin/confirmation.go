@@ -119,7 +119,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 		return nil, valid.ErrMalformed
 	}
 	if len(answer.NewcomerIds) > 0 {
-		return accounts.AdmitNewcomers(ctx, r.db, answer)
+		return accounts.AdmitNewcomers(ctx, r.db, answer, req.By)
 	}
 
 	// OnlyLook asks to check without changing anything.

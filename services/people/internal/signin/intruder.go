@@ -2,6 +2,7 @@ package signin
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"tavolo/pkg/domain/decider"
@@ -104,7 +105,7 @@ func (i intrusion) endOwnAdditions() error {
 	return i.tx.Exec(`DELETE FROM login WHERE account = ?`, i.account)
 }
 
-// endAccessOfOthers ends the invitations, tokens and cards that the intruder may have made with the person's rights.
+// endAccessOfOthers ends the invitations, tokens, rights and admissions that the intruder may have made with the person's rights.
 func (i intrusion) endAccessOfOthers() error {
 	err := i.tx.Exec(`UPDATE invitation SET revoked = 1, code = NULL
 		WHERE id > ? AND id IN (SELECT invitation FROM invitation_giver WHERE giver = ?)`, i.mark, i.account)
@@ -117,14 +118,61 @@ func (i intrusion) endAccessOfOthers() error {
 		return err
 	}
 
-	members, err := i.tx.Query(`SELECT account FROM card WHERE printed_by = ? AND created >= ?`, i.account, i.since).Strings()
+	lowered, err := i.tx.TakeRightsBack(i.account, i.mark)
 	if err != nil {
 		return err
 	}
-	for _, member := range members {
-		if err := endCard(i.tx, member); err != nil {
+	for _, giver := range append(lowered, i.account) {
+		if err := i.endAdmissionsBy(giver); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// endAdmissionsBy ends the cards and confirmations that an account gave since the intruder came, with all that descends
+// from them. Of another account than hers, it spares those in groups that the account still leads.
+func (i intrusion) endAdmissionsBy(giver string) error {
+	var held struct {
+		account string
+		holder  accountdb.Holder
+	}
+	// A card comes before its devices, so that they learn that it has ended.
+	query := i.tx.Query(`SELECT DISTINCT admitted.account, holder
+		FROM admitted JOIN admission ON id = admitted.admission JOIN admission_place AS place ON place.admission = id
+		WHERE admitted_by = ?1 AND admission.created >= ?2
+			AND (?1 = ?3 OR NOT `+accountdb.HoldsGrant("?1", "place.workspace", "place.initiative", "?4")+`)
+		ORDER BY holder <> ?5`, giver, i.since, i.account, apiv1.Grant_GRANT_FACILITATE, string(accountdb.HolderCard))
+	all, err := sqlq.Select(query, &held, &held.account, &held.holder)
+	if err != nil {
+		return err
+	}
+
+	for _, h := range all {
+		if err := errors.Join(i.endHolder(h.account, h.holder), i.tx.Lift(h.account, h.holder)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (i intrusion) endHolder(account string, holder accountdb.Holder) error {
+	if device, isDevice := holder.Device(); isDevice {
+		return i.signOut(account, device)
+	}
+	if channel, isChannel := holder.Channel(); isChannel {
+		return i.tx.Exec(`DELETE FROM way WHERE id = ?`, channel)
+	}
+
+	switch holder {
+	case accountdb.HolderCard:
+		return endCard(i.tx, account)
+	case accountdb.HolderWords:
+		return i.tx.Exec(`DELETE FROM way_back WHERE account = ?`, account)
+	case accountdb.HolderPasskeys:
+		return i.tx.Exec(`DELETE FROM passkey WHERE account = ?`, account)
+	case accountdb.HolderLogin:
+		return i.tx.Exec(`DELETE FROM login WHERE account = ?`, account)
 	}
 	return nil
 }
@@ -172,14 +220,18 @@ func (i intrusion) signOutSuspects() error {
 		if err := i.tx.Exec(`DELETE FROM question WHERE account = ? AND ? IN (device, asker)`, i.account, device); err != nil {
 			return err
 		}
-		err := i.tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_ELSEWHERE,
-			`id IN (SELECT device FROM device_person WHERE device = ? AND account = ?)`, device, i.account)
-		if err != nil {
-			return err
-		}
-		if err := i.tx.SignOut(device, i.account); err != nil {
+		if err := i.signOut(i.account, device); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (i intrusion) signOut(account, device string) error {
+	err := i.tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_ELSEWHERE,
+		`id IN (SELECT device FROM device_person WHERE device = ? AND account = ?)`, device, account)
+	if err != nil {
+		return err
+	}
+	return i.tx.SignOut(device, account)
 }

@@ -219,6 +219,98 @@ func TestExpellingEndsWhatTheIntruderSetUp(t *testing.T) {
 	s.Join("hers", "Nadia")
 }
 
+// startWithFacilitatorsIntruder returns the facilitator Elena, a device that has used her words, and Dina.
+func startWithFacilitatorsIntruder(t *testing.T) (s *Server, elena, intruder, dina Person) {
+	t.Parallel()
+	s, elena, dina = StartWithGroup(t)
+	inviteAs(s, elena, "her earlier link", Facilitate)
+	NoError(t, setWords(s, elena, "six words"))
+	s.AdvanceClock(time.Minute)
+	OK(useWords(s, "six words", "", "intruder"))(t)
+	return s, elena, s.Identify("intruder"), dina
+}
+
+func inviteAs(s *Server, by Person, secret string, grant apiv1.Grant) {
+	Must(s, peoplecall.Invite, &peoplev1.InviteRequest{
+		Account: by.Account, Secret: Hash(secret), Code: Hash("code " + secret),
+		Invitation: &apiv1.InviteRequest{Workspace: "dsm", Initiative: "orari", Grant: grant, Hours: 1, Uses: 1},
+	})
+}
+
+func promote(s *Server, by, person Person) {
+	Must(s, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
+		Account: by.Account, Own: Facilitate,
+		Change: &apiv1.SetGrantRequest{Workspace: "dsm", Initiative: "orari", Account: person.Account, Grant: Facilitate},
+	})
+}
+
+func wantGrants(s *Server, want map[string]apiv1.Grant) {
+	s.T.Helper()
+	got := map[string]apiv1.Grant{}
+	for token := range want {
+		got[token] = apiv1.Grant_GRANT_UNSPECIFIED
+		for _, membership := range s.Identify(token).Memberships {
+			got[token] = membership.Grant
+		}
+	}
+	WantEqual(s.T, "grants", got, want)
+}
+
+func TestExpellingTakesBackTheRightsThatHeGave(t *testing.T) {
+	s, elena, intruder, dina := startWithFacilitatorsIntruder(t)
+	s.Join("her earlier link", "Nadia")
+
+	promote(s, intruder, dina)
+	inviteAs(s, intruder, "to read", apiv1.Grant_GRANT_READ)
+	s.Join("to read", "Reader")
+	inviteAs(s, intruder, "to lead", Facilitate)
+	ugo := s.Join("to lead", "Ugo")
+	promote(s, ugo, s.Join("link", "Vito"))
+	letIn(s, ugo, dina, "let in by Ugo")
+
+	NoError(t, expel(s, elena, intruder.Device))
+	wantOut(s, "let in by Ugo")
+	wantGrants(s, map[string]apiv1.Grant{
+		"Elena": Facilitate, "Nadia": Facilitate, "Dina": TakePart, "Ugo": TakePart, "Vito": TakePart,
+		"Reader": apiv1.Grant_GRANT_UNSPECIFIED,
+	})
+}
+
+func TestExpellingEndsTheDevicesThatHeLetIn(t *testing.T) {
+	s, elena, intruder, dina := startWithFacilitatorsIntruder(t)
+	asDina := letIn(s, intruder, dina, "let in")
+	s.AdvanceClock(2 * Day)
+	NoError(t, setWords(s, asDina, "his words"))
+	OK(useWords(s, "his words", "", "further"))(t)
+
+	NoError(t, expel(s, elena, intruder.Device))
+	wantOut(s, "let in", "further")
+	wantEnded(s, "his words")
+	WantEqual(t, "account on Dina's own phone", s.Identify("Dina").Account, dina.Account)
+}
+
+func TestFormerFacilitatorsPhoneCannotDeposeHerSuccessor(t *testing.T) {
+	s, elena, laptop, dina := startWithFacilitatorsIntruder(t)
+	Must(s, peoplecall.HandOver, &peoplev1.HandOverRequest{
+		Here: laptop.Device, Own: Facilitate,
+		Handover: &apiv1.HandOverRequest{Workspace: "dsm", Initiative: "orari", Giver: elena.Account, Successor: Pseudonym(dina)},
+	})
+
+	NoError(t, expel(s, elena, laptop.Device))
+	wantGrants(s, map[string]apiv1.Grant{"Elena": TakePart, "Dina": Facilitate})
+}
+
+func TestHerYesSettlesTheRightsThatSheGave(t *testing.T) {
+	s, elena, laptop, dina := startWithFacilitatorsIntruder(t)
+	promote(s, laptop, dina)
+	NoError(t, approve(s, elena, laptop.Device))
+	WantEqual(t, "rights in question", selectText(s, `SELECT count(*) FROM questioned_right`), "0")
+
+	s.AdvanceClock(time.Minute)
+	NoError(t, expel(s, elena, OK(useWords(s, "six words", "", "later"))(t).Device))
+	wantGrants(s, map[string]apiv1.Grant{"Dina": Facilitate})
+}
+
 func TestExpellingReopensAMergeThatHeProved(t *testing.T) {
 	s, dina, intruder := startWithIntruder(t)
 	his := Pseudonym(s.Join("link", "Ugo"))
