@@ -85,6 +85,23 @@ func TestUnnamedPeopleCountOnceInTheirSides(t *testing.T) {
 	}
 }
 
+func TestUsersHaveNoSayOnlyIfNoUnknownPersonHadOne(t *testing.T) {
+	t.Parallel()
+
+	const absent = "none absent capacity_incomplete entitled_absent"
+	absentUser := entry("u1", "binding_vote", "")
+	for name, test := range map[string]struct{ electorate, room, want string }{
+		"she voted":               {vote("for", "p1", "x1") + absentUser, "p1 x1 -u1", "other capacity_undeclared"},
+		"she was only told":       {vote("for", "p1") + entry("x1", "informed", "") + absentUser, "p1 x1 -u1", absent},
+		"she left her vote":       {vote("for", "p1") + entry("x1", "binding_vote", "") + absentUser, "p1 x1 -u1", absent},
+		"a known user voted too":  {vote("for", "p1", "x1", "u1"), "p1 x1 u1", "decisive binding_vote capacity_incomplete"},
+		"a known user was barred": {vote("for", "p1", "x1") + entry("u1", "informed", ""), "p1 x1 u1", "other capacity_undeclared"},
+	} {
+		d := caseIn(t, "u1 p1 x1", decisionYAML(majority, test.electorate, "")).Decision
+		checkVerdicts(t, name, role.NewCase(d, nil, &session.State{Seats: seats(test.room)}, recordedAt), "users:strict "+test.want)
+	}
+}
+
 func TestOnlyWhoMayBeAUserLeavesUsersUnknown(t *testing.T) {
 	t.Parallel()
 

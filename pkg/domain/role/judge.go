@@ -321,24 +321,20 @@ func (c *Case) deriveRole(p Party) Judgement {
 // uses the decision's current voting rule, even if that replaced an earlier voting rule.
 func (c *Case) deriveRoleUnderCurrentRule(party Party) Judgement {
 	facts := c.factsAbout(party)
-	roleResult := Judgement{Who: party.Who}
-	for i := range Rules {
-		rule := &Rules[i]
-		if rule.ID >= firstPostVoteRule && roleResult.RoleAtDecision == "" {
-			roleResult.RoleAtDecision = Decisive // no earlier rule matched, so the role was decisive at the close
-		}
-		if reason := rule.match(facts); reason != "" {
-			roleResult.Rule, roleResult.Reason, roleResult.Role = rule.ID, reason, rule.roleFor(reason)
-			break
-		}
+	roleResult := facts.applyRules()
+	if roleResult.Role == None && c.undeclaredMayHaveHadSay(party) {
+		facts = c.factsAbout(party)
+		roleResult = Judgement{Who: party.Who, Role: Other, RoleAtDecision: Other, Reason: CapacityUndeclared}
 	}
 
-	roleResult.RoleAtDecision = cmp.Or(roleResult.RoleAtDecision, roleResult.Role)
 	if !c.OnlyRoles && !party.ByStanding && facts.knowsPower() {
 		facts.addPowerFigures(&roleResult)
 	}
 
 	facts.addGeneralFlags()
+	if party.isSide() && roleResult.Reason != CapacityUndeclared && len(party.Members) > 0 && c.hasUndeclaredPerson() {
+		facts.addFlag("capacity_incomplete")
+	}
 	roleResult.Flags = facts.flags
 	if len(facts.evidenceSeqs) > 0 {
 		slices.Sort(facts.evidenceSeqs)
@@ -346,6 +342,23 @@ func (c *Case) deriveRoleUnderCurrentRule(party Party) Judgement {
 	}
 
 	return roleResult
+}
+
+func (f *roleFacts) applyRules() Judgement {
+	result := Judgement{Who: f.personOrGroup.Who}
+	for i := range Rules {
+		rule := &Rules[i]
+		if rule.ID >= firstPostVoteRule && result.RoleAtDecision == "" {
+			result.RoleAtDecision = Decisive // no earlier rule matched, so the role was decisive at the close
+		}
+		if reason := rule.match(f); reason != "" {
+			result.Rule, result.Reason, result.Role = rule.ID, reason, rule.roleFor(reason)
+			break
+		}
+	}
+
+	result.RoleAtDecision = cmp.Or(result.RoleAtDecision, result.Role)
+	return result
 }
 
 func (f *roleFacts) addGeneralFlags() {
@@ -382,11 +395,6 @@ func (f *roleFacts) addGeneralFlags() {
 	}
 	if f.isOverdue() {
 		f.addFlag("not_implemented")
-	}
-	// A person who declared no stakeholder group might be an additional member of this group.
-	isGroupWithKnownMembers := f.personOrGroup.Group && !f.personOrGroup.Undeclared && len(f.personOrGroup.Members) > 0
-	if isGroupWithKnownMembers && f.input.hasUndeclaredPerson() {
-		f.addFlag("capacity_incomplete")
 	}
 }
 
@@ -511,21 +519,6 @@ func (c *Case) constituency(id string) string {
 		return p.Constituency
 	}
 	return ""
-}
-
-// hasUndeclaredPerson reports whether someone was present or had a vote without saying which stakeholder group
-// (constituency) they represent. Such a person might belong to any group. Department employees and organisations that
-// list whom they represent are ignored.
-func (c *Case) hasUndeclaredPerson() bool {
-	return slices.ContainsFunc(c.Participants, func(p Participant) bool {
-		if p.Constituency != "" || p.EmployedByDepartment || len(p.SpeaksFor) > 0 {
-			return false
-		}
-		if elector := c.findElector(p.ID); elector != nil {
-			return elector.Present || decision.CanVote(elector.Standing)
-		}
-		return !p.Away
-	})
 }
 
 func (c *Case) lastReply(contribution Contribution) eventv1.Reply {

@@ -30,7 +30,7 @@
 // Missing data does not mean absence, because people may not have declared a constituency. If a group has no known
 // member, but a person without a declared constituency was present or had a vote, that person may belong to it. The
 // group then has the role "other" and is in no figure. If some members are known, the group is judged by them, with
-// the flag capacity_incomplete.
+// the flag capacity_incomplete. But it is "other" too if they had no say, and such a person may have had one.
 //
 // Judge depends only on the events up to an instant and on the version of the rules (the invariants a to g of
 // roles.md are property tests). Reason codes are stable API: clients translate them and exports print them.
@@ -171,7 +171,7 @@ var Rules = []Rule{
 	}},
 	{0, "nobody is known to be of S, somebody said nothing", asRole(Other, CapacityUndeclared),
 		func(f *roleFacts) Reason {
-			hasNoKnownMembers := f.personOrGroup.Group && !f.personOrGroup.ByStanding && len(f.personOrGroup.Members) == 0
+			hasNoKnownMembers := f.personOrGroup.isSide() && len(f.personOrGroup.Members) == 0
 			mayHaveUnknownMembers := hasNoKnownMembers && f.input.hasUndeclaredPerson()
 			return reasonIf(f.personOrGroup.Undeclared || mayHaveUnknownMembers, CapacityUndeclared)
 		}},
