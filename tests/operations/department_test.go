@@ -131,6 +131,20 @@ func TestRestore_EndsSeatsThatTheRecordLacks(t *testing.T) {
 	}
 }
 
+func TestRestore_EndsSeatsThatAClusterLacks(t *testing.T) {
+	t.Parallel()
+
+	o := beginOperation(t, 1)
+	o.backUp()
+	nina := o.enter()
+	o.backUp()
+	o.restoreBackup(o.backups[0], true)
+
+	o.send(o.electors[0].phone, getGroup)
+	code, _ := Call(nina.phone, o.base, getGroup, &apiv1.InitiativeView{})
+	ExpectCode(t, "reading the group without a seat", code, "gateway/not-permitted")
+}
+
 func TestRestore_ListsNoFormerMemberAgain(t *testing.T) {
 	t.Parallel()
 

@@ -65,7 +65,11 @@ func (r Restore) installDepartment(
 	if err := r.reviveKeys(ctx, staged); err != nil {
 		return "", err
 	}
-	if err := r.endLostSeats(ctx, staged, r.path(datadir.KeysFolder)); err != nil {
+	seats, err := staged.readSeats()
+	if err != nil {
+		return "", err
+	}
+	if err := r.endLostSeats(ctx, staged, r.path(datadir.KeysFolder), seats); err != nil {
 		return "", err
 	}
 	// A box may hold ballots whose voters, papers or codes the restored log does not know.

@@ -19,26 +19,58 @@ import (
 // The accounts are newer than a restored record. A person who joined in between would read her group without being on
 // its list, and no facilitator could remove her.
 
-// endLostSeats ends the seats in keysDir that the staged record lacks. The restore of one department spares the others.
-func (r Restore) endLostSeats(ctx context.Context, staged *filler, keysDir string) error {
-	type seat struct{ stream, participant string }
-	enrolled := map[seat]bool{}
+type seat struct{ stream, participant string }
+
+// recordedSeats are those that a record has ever had.
+type recordedSeats map[seat]bool
+
+func (seats recordedSeats) add(stream string, commit *eventv1.Commit) {
+	for _, event := range commit.Events {
+		if enrolment := event.GetParticipantEnrolled(); enrolment != nil {
+			seats[seat{stream, enrolment.Participant}] = true
+		}
+	}
+}
+
+func (f *filler) readSeats() (recordedSeats, error) {
+	seats := recordedSeats{}
 	var decodeErr error
-	_, err := natsfiles.Survey(filepath.Join(staged.dir, datadir.LogFolder), func(stream string, _ uint64, encoded []byte) {
+	_, err := natsfiles.Survey(filepath.Join(f.dir, datadir.LogFolder), func(stream string, _ uint64, encoded []byte) {
 		commit := &eventv1.Commit{}
 		decodeErr = errors.Join(decodeErr, proto.Unmarshal(encoded, commit))
-		for _, event := range commit.Events {
-			if enrolment := event.GetParticipantEnrolled(); enrolment != nil {
-				enrolled[seat{stream, enrolment.Participant}] = true
-			}
-		}
+		seats.add(stream, commit)
 	})
 	if err := errors.Join(err, decodeErr); err != nil {
-		return fmt.Errorf("%s: %w", terminal.Text("cli/record-not-opened"), err)
+		return nil, fmt.Errorf("%s: %w", terminal.Text("cli/record-not-opened"), err)
+	}
+	return seats, nil
+}
+
+// addLater adds the seats that an outside NATS server has kept beyond the end of the backup.
+func (seats recordedSeats) addLater(ctx context.Context, server *eventlog.Log, backupEnds map[string]uint64) error {
+	serverEnds, err := server.LastSeqsByName(ctx)
+	if err != nil {
+		return err
 	}
 
+	for workspace, end := range serverEnds {
+		if end <= backupEnds[workspace] {
+			continue
+		}
+		for recorded, err := range server.Read(ctx, workspace, backupEnds[workspace]+1, end) {
+			if err != nil {
+				return err
+			}
+			seats.add(eventlog.Stream(workspace), recorded.Commit)
+		}
+	}
+	return nil
+}
+
+// endLostSeats ends the seats in keysDir that the record lacks. The restore of one department spares the others.
+func (r Restore) endLostSeats(ctx context.Context, staged *filler, keysDir string, recorded recordedSeats) (err error) {
 	staged.endedSeats, err = people.EndLostSeats(ctx, keysDir, func(workspace, participant string) bool {
-		return (r.workspace == "" || workspace == r.workspace) && !enrolled[seat{eventlog.Stream(workspace), participant}]
+		return (r.workspace == "" || workspace == r.workspace) && !recorded[seat{eventlog.Stream(workspace), participant}]
 	})
 	return err
 }

@@ -35,24 +35,17 @@ func isTooFewServers(err error) bool {
 	return ok && refusal.Args["reason"] == "nats-10005" // JetStream's error code for "no suitable peers"
 }
 
-// restoreToExternalNATS restores a backup into an installation with an external NATS server. extractedDir holds the
-// extracted backup. It appends the event log to the server first and fills the services' data folders last, so that an
+// restoreToExternalNATS appends the event log to the server first and fills the services' data folders last, so that an
 // interrupted restore can simply be run again.
-func (r Restore) restoreToExternalNATS(
-	ctx context.Context, t *terminal.Terminal, data *archive, extractedDir string,
-) error {
+func (r Restore) restoreToExternalNATS(ctx context.Context, t *terminal.Terminal, staged *filler) error {
 	secrets, err := natsconfig.ReadSecrets(r.NATSSecrets)
 	if err != nil {
 		return err
 	}
 
-	if len(data.info.Logs) > 0 {
-		commitsBeyondBackup, err := r.appendLogs(ctx, filepath.Join(extractedDir, datadir.LogFolder), secrets)
-		if err != nil {
+	if len(staged.data.info.Logs) > 0 {
+		if err := r.restoreRecord(ctx, t, staged, secrets); err != nil {
 			return err
-		}
-		if commitsBeyondBackup > 0 {
-			_ = t.Say("cli/restore-server-newer", "commits", terminal.Count("cli/n-commits", int(commitsBeyondBackup)))
 		}
 	}
 
@@ -60,9 +53,9 @@ func (r Restore) restoreToExternalNATS(
 		return err
 	}
 
-	manifest := datadir.ReadManifest(filepath.Join(extractedDir, datadir.LogFolder, datadir.ManifestFile))
+	manifest := datadir.ReadManifest(filepath.Join(staged.dir, datadir.LogFolder, datadir.ManifestFile))
 	for _, dir := range r.Dirs() {
-		if err := r.fillFolder(dir, extractedDir, manifest); err != nil {
+		if err := r.fillFolder(dir, staged.dir, manifest); err != nil {
 			return err
 		}
 	}
@@ -70,24 +63,50 @@ func (r Restore) restoreToExternalNATS(
 	return nil
 }
 
-// appendLogs copies the event logs from an extracted JetStream folder to the external NATS server. It returns the
-// number of commits that the server already had beyond the end of the backup.
-func (r Restore) appendLogs(
-	ctx context.Context, storeDir string, secrets map[string]string,
-) (commitsBeyondBackup uint64, err error) {
+// restoreRecord also ends the seats that neither the backup nor the server has.
+func (r Restore) restoreRecord(ctx context.Context, t *terminal.Terminal, staged *filler, secrets map[string]string) error {
 	if err := r.checkServicesStopped(secrets); err != nil {
-		return 0, err
+		return err
 	}
-
-	externalConn, err := r.dial(bus.Ledger, secrets)
+	seats, err := staged.readSeats()
 	if err != nil {
-		return 0, err
-	}
-	defer externalConn.Close()
-	if err := bus.CheckServer(externalConn); err != nil {
-		return 0, err
+		return err
 	}
 
+	conn, err := r.dial(bus.Ledger, secrets)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := bus.CheckServer(conn); err != nil {
+		return err
+	}
+	replicas, _ := strconv.Atoi(secrets[bus.Replicas]) // not set for a single server
+	server, err := eventlog.New(conn, eventlog.Replicated(max(1, replicas)))
+	if err != nil {
+		return err
+	}
+
+	commitsBeyondBackup, err := appendLogs(ctx, filepath.Join(staged.dir, datadir.LogFolder), server)
+	if err != nil {
+		return err
+	}
+	if commitsBeyondBackup > 0 {
+		_ = t.Say("cli/restore-server-newer", "commits", terminal.Count("cli/n-commits", int(commitsBeyondBackup)))
+	}
+
+	if !staged.base.hasDecryptionKeys() {
+		return nil
+	}
+	if err := seats.addLater(ctx, server, staged.data.info.Logs); err != nil {
+		return err
+	}
+	return r.endLostSeats(ctx, staged, staged.keysFolder(), seats)
+}
+
+// appendLogs copies the event logs from an extracted JetStream folder to target. It returns the number of commits that
+// target already had beyond the end of the backup.
+func appendLogs(ctx context.Context, storeDir string, target *eventlog.Log) (commitsBeyondBackup uint64, err error) {
 	// Only a NATS server can read the extracted files, so start a temporary one on them.
 	localServer, err := bus.Start(bus.Options{StoreDir: storeDir, Temporary: true})
 	if err != nil {
@@ -100,10 +119,8 @@ func (r Restore) appendLogs(
 		return 0, err
 	}
 
-	replicas, _ := strconv.Atoi(secrets[bus.Replicas]) // not set for a single server
-	source, sourceErr := eventlog.New(localConn)
-	target, targetErr := eventlog.New(externalConn, eventlog.Replicated(max(1, replicas)))
-	if err := errors.Join(sourceErr, targetErr); err != nil {
+	source, err := eventlog.New(localConn)
+	if err != nil {
 		return 0, err
 	}
 

@@ -159,12 +159,16 @@ func (r Restore) install(ctx context.Context, t *terminal.Terminal, staged *fill
 	if r.replacedFolder != "" {
 		r.keepReleases(ctx, t, staged.dir)
 	}
-	if r.NATS != "" { // that server may keep entries, and so seats, that the backup lacks
-		return r.restoreToExternalNATS(ctx, t, staged.data, staged.dir)
+	if r.NATS != "" {
+		return r.restoreToExternalNATS(ctx, t, staged)
 	}
 
 	if staged.base.hasDecryptionKeys() && len(staged.data.info.Logs) > 0 {
-		if err := r.endLostSeats(ctx, staged, staged.keysFolder()); err != nil {
+		seats, err := staged.readSeats()
+		if err != nil {
+			return err
+		}
+		if err := r.endLostSeats(ctx, staged, staged.keysFolder(), seats); err != nil {
 			return err
 		}
 	}
