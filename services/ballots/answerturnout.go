@@ -38,7 +38,11 @@ func (s *Service) answerTurnout(
 ) (*ballotsv1.TurnoutResponse, error) {
 	resp := &ballotsv1.TurnoutResponse{Receipts: make([]string, len(participants))}
 	state, box, err := s.loadQuestionnaire(ctx, ref)
-	if err != nil || box == nil {
+	if err != nil {
+		return nil, err
+	}
+	if box == nil {
+		resp.LostCodes, err = s.keys.findLostCodes(ctx, ref, state.Codes)
 		return resp, err
 	}
 

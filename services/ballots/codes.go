@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"database/sql"
+	"maps"
 	"slices"
 	"time"
 
@@ -137,6 +138,22 @@ func (k *keyStore) readCodes(ctx context.Context, where string, args ...any) ([]
 		}
 		return err
 	})
+}
+
+// findLostCodes returns the respondents whose latest code, given by the sequence of its commit, is not stored.
+func (k *keyStore) findLostCodes(ctx context.Context, ref aggregateRef, latest map[string]uint64) ([]string, error) {
+	lost := maps.Clone(latest)
+	var respondent string
+	var sequence uint64
+	err := sqlq.Read(ctx, k.db).
+		Query(`SELECT participant, sequence FROM code WHERE workspace = ? AND decision = ?`, ref.workspace, ref.ID).
+		EachInto([]any{&respondent, &sequence}, func() error {
+			if sequence >= latest[respondent] {
+				delete(lost, respondent)
+			}
+			return nil
+		})
+	return slices.Sorted(maps.Keys(lost)), err
 }
 
 // codeState has the facts about a questionnaire that determine whether its printed codes are valid.

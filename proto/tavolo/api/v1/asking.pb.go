@@ -645,7 +645,7 @@ type RecipientView struct {
 	WithoutTerritory bool `protobuf:"varint,5,opt,name=without_territory,json=withoutTerritory,proto3" json:"without_territory,omitempty"`
 	// The organisation has answered.
 	Answered bool `protobuf:"varint,6,opt,name=answered,proto3" json:"answered,omitempty"`
-	// A code was printed or sent.
+	// A code was printed or sent, and no restore has voided it while the questionnaire is open.
 	HasCode bool `protobuf:"varint,7,opt,name=has_code,json=hasCode,proto3" json:"has_code,omitempty"`
 	// Id of its workspace, if the organisation is a department in this Tavolo. Empty: it is not.
 	Department string `protobuf:"bytes,8,opt,name=department,proto3" json:"department,omitempty"`

@@ -148,7 +148,9 @@ type TurnoutResponse struct {
 	// Receipts in the order of the request. Empty string: that voter has no ballot.
 	Receipts []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// Only for a questionnaire: enough people have answered for a result.
-	Enough        bool `protobuf:"varint,2100,opt,name=enough,proto3" json:"enough,omitempty"`
+	Enough bool `protobuf:"varint,2100,opt,name=enough,proto3" json:"enough,omitempty"`
+	// Only for a questionnaire: the respondents whose latest code is not stored, as after a restore. Sorted.
+	LostCodes     []string `protobuf:"bytes,2101,rep,name=lost_codes,json=lostCodes,proto3" json:"lost_codes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -202,6 +204,13 @@ func (x *TurnoutResponse) GetEnough() bool {
 		return x.Enough
 	}
 	return false
+}
+
+func (x *TurnoutResponse) GetLostCodes() []string {
+	if x != nil {
+		return x.LostCodes
+	}
+	return nil
 }
 
 // CodeRequest asks which questionnaire a code on paper is for.
@@ -518,11 +527,13 @@ const file_tavolo_ballots_v1_ballots_proto_rawDesc = "" +
 	"\x0eTurnoutRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\"\n" +
-	"\fparticipants\x18\x03 \x03(\tR\fparticipants\"`\n" +
+	"\fparticipants\x18\x03 \x03(\tR\fparticipants\"\x80\x01\n" +
 	"\x0fTurnoutResponse\x12\x18\n" +
 	"\aballots\x18\x01 \x01(\rR\aballots\x12\x1a\n" +
 	"\breceipts\x18\x02 \x03(\tR\breceipts\x12\x17\n" +
-	"\x06enough\x18\xb4\x10 \x01(\bR\x06enough\"!\n" +
+	"\x06enough\x18\xb4\x10 \x01(\bR\x06enough\x12\x1e\n" +
+	"\n" +
+	"lost_codes\x18\xb5\x10 \x03(\tR\tlostCodes\"!\n" +
 	"\vCodeRequest\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\fR\x04code\"v\n" +
 	"\fCodeResponse\x12\x1c\n" +

@@ -6,6 +6,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/ballotcall"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/storage/sqlq"
@@ -83,11 +84,19 @@ func (w *Workspace) PrivacyThreshold(ctx context.Context, initiativeID string) (
 // The event log cannot tell, because it contains no ballots before they are counted. If the request fails, Turnout
 // returns nil, and callers omit the turnout.
 func (w *Workspace) Turnout(ctx context.Context, id string, participants ...string) *ballotsv1.TurnoutResponse {
+	turnout, _ := w.RequireTurnout(ctx, id, participants...)
+	return turnout
+}
+
+// RequireTurnout is like Turnout, but fails if the ballots service does not respond.
+func (w *Workspace) RequireTurnout(ctx context.Context, id string, participants ...string) (*ballotsv1.TurnoutResponse, error) {
 	req := &ballotsv1.TurnoutRequest{Workspace: w.ID, Decision: id, Participants: participants}
 	turnout, err := bus.Call(ctx, w.Reader.Store.Conn, ballotcall.Turnout, req)
-	if err != nil {
-		return nil
+	if err == nil {
+		return turnout, nil
 	}
-
-	return turnout
+	if code := decider.CodeOf(err); code == bus.CodeUnavailable || code == bus.CodeTimeout {
+		return nil, err
+	}
+	return nil, nil
 }

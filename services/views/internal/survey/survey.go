@@ -68,7 +68,15 @@ func listQuestionnaires(
 
 	for i, view := range views {
 		view.SmallCells = privacyThreshold
-		addSecretTurnout(ctx, ws, view, aggregates[i])
+		err := addSecretTurnout(ctx, ws, view, aggregates[i])
+		if req.Respondent == "" {
+			err = cmp.Or(err, dropLostCodes(ctx, ws, view, aggregates[i].Questionnaire))
+		}
+		// Reminders go to the organisations that this list shows with a code and without an answer.
+		if err != nil && req.Questionnaire != "" && slices.ContainsFunc(view.Recipients, isOrganisation) {
+			return nil, err
+		}
+
 		if req.Participant != "" {
 			addParticipantStatus(ctx, ws, view, aggregates[i].Questionnaire, group.Initiative, req.Participant)
 		}
@@ -108,35 +116,54 @@ func addParticipantStatus(
 	}
 }
 
+func isOrganisation(recipient *apiv1.RecipientView) bool { return recipient.Organisation != "" }
+
+// dropLostCodes keeps reminders from repeating a code that a restore has voided. Only a questionnaire with names stays
+// open then.
+func dropLostCodes(ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State) error {
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || !state.RecordsNames() || len(state.Codes) == 0 {
+		return nil
+	}
+
+	turnout, err := ws.RequireTurnout(ctx, view.Id)
+	for _, recipient := range view.Recipients {
+		if _, isLost := slices.BinarySearch(turnout.GetLostCodes(), recipient.Respondent); isLost {
+			recipient.HasCode = false
+		}
+	}
+	return err
+}
+
 // addSecretTurnout says whether enough have answered without names, and which organisations have. It never marks a person.
 func addSecretTurnout(
 	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, agg *aggregate.Aggregate,
-) {
+) error {
 	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || agg.Questionnaire.RecordsNames() {
-		return
+		return nil
 	}
 
 	var organisations []*apiv1.RecipientView
 	var ids []string
 	for _, recipient := range view.Recipients {
-		if recipient.Organisation != "" {
+		if isOrganisation(recipient) {
 			organisations = append(organisations, recipient)
 			ids = append(ids, recipient.Respondent)
 		}
 	}
 
 	if len(ids) == 0 && agg.HidesSides() { // a member or a respondent reads, who gets nothing else from here
-		return
+		return nil
 	}
 
-	turnout := ws.Turnout(ctx, view.Id, ids...)
+	turnout, err := ws.RequireTurnout(ctx, view.Id, ids...)
 	if turnout == nil {
-		return
+		return err
 	}
 	view.EnoughAnswers = &turnout.Enough
 	for i, receipt := range turnout.Receipts {
 		organisations[i].Answered = receipt != ""
 	}
+	return nil
 }
 
 func listQuestionnairesToAnswer(

@@ -420,7 +420,7 @@ export declare type RecipientViewJson = {
   answered?: boolean;
 
   /**
-   * A code was printed or sent.
+   * A code was printed or sent, and no restore has voided it while the questionnaire is open.
    *
    * @generated from field: bool has_code = 7;
    */
