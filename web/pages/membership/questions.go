@@ -145,6 +145,9 @@ func (q question) find(value string) (choice, bool) {
 
 func (q question) answerText(loc doc.Locale, member *apiv1.ParticipantView) string {
 	value := q.answer(member)
+	if value == "" && q.isBegun(member) {
+		return loc.Say("page/person-half-asked")
+	}
 	if value == "" {
 		return loc.Say("page/person-unasked")
 	}
@@ -152,6 +155,14 @@ func (q question) answerText(loc doc.Locale, member *apiv1.ParticipantView) stri
 		return loc.Say(chosen.text)
 	}
 	return loc.Constituency(member.Constituency)
+}
+
+// isBegun reports whether a member has given or refused any of the consents that a question covers.
+func (q question) isBegun(member *apiv1.ParticipantView) bool {
+	return slices.ContainsFunc(member.Consents, func(stated *eventv1.ConsentStated) bool {
+		_, isCovered := q.choices[0].consents[stated.Consent]
+		return isCovered && !stated.Unasked
+	})
 }
 
 func (c choice) side() (constituency string, employed bool) {

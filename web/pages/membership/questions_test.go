@@ -10,7 +10,7 @@ import (
 func TestUnansweredWordsAreNotRefused(t *testing.T) {
 	t.Parallel()
 
-	for isUnasked, want := range map[bool]string{false: "No, nor what they say", true: "Not asked yet"} {
+	for isUnasked, want := range map[bool]string{false: "No, nor what they say", true: "Answered only in part: ask again"} {
 		member := &apiv1.ParticipantView{
 			ConsentSources: map[string]*apiv1.AnswerSource{"name_in_minutes": {Own: true}},
 			Consents:       []*eventv1.ConsentStated{{Consent: "name_in_minutes"}, {Consent: "words_in_minutes", Unasked: isUnasked}},
