@@ -14,10 +14,8 @@ package erasure
 import (
 	"context"
 	"database/sql"
-	"slices"
 
 	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/peoplecall"
@@ -102,14 +100,6 @@ func readScheduledErasures(conn accountdb.Conn, where string, args ...any) ([]er
 	})
 }
 
-func planForParticipant(conn accountdb.Conn, workspace, initiative, participant string) (erasurePlan, error) {
-	account, err := conn.ParticipantAccount(workspace, initiative, participant)
-	if account != "" {
-		return erasurePlan{account: account, workspace: workspace}, nil
-	}
-	return erasurePlan{workspace: workspace, initiative: initiative, participant: participant}, err
-}
-
 // insert schedules an erasure, and notifies the gateways so that the person's devices show it at once.
 // reason says who requested the erasure and why. It is nil if people request their own erasure.
 func (e *Eraser) insert(tx *accountdb.Tx, plan erasurePlan, reason *peoplev1.Leaving) error {
@@ -151,77 +141,4 @@ func (e *Eraser) decryptReason(plan erasurePlan) *peoplev1.Leaving {
 	}
 
 	return reason
-}
-
-// mergedAccounts returns account and every other account of the same person. A person who joined a group twice has two
-// accounts, which a confirmed merge links. mergedAccounts follows these links transitively.
-func mergedAccounts(conn accountdb.Conn, account string) ([]string, error) {
-	accounts := []string{account}
-	for i := 0; i < len(accounts); i++ { // accounts grows in the loop
-		// Find the accounts ("theirs") that share a confirmed merge with this account ("own"). A row of "merged" links
-		// a duplicate participant to the original participant ("first"). "known" means confirmed.
-		linkedAccounts, err := conn.Query(`SELECT DISTINCT theirs.account FROM membership AS own
-			JOIN merged AS pair ON pair.known AND pair.workspace = own.workspace AND pair.initiative = own.initiative
-				AND own.participant IN (pair.participant, pair.first)
-			JOIN membership AS theirs ON theirs.workspace = pair.workspace AND theirs.initiative = pair.initiative
-				AND theirs.participant IN (pair.participant, pair.first)
-			WHERE own.account = ?`, accounts[i]).Strings()
-		if err != nil {
-			return nil, err
-		}
-
-		for _, linked := range linkedAccounts {
-			if !slices.Contains(accounts, linked) {
-				accounts = append(accounts, linked)
-			}
-		}
-	}
-
-	return accounts, nil
-}
-
-// accountsAndParticipants returns the accounts and the participants that the erasure covers. Each participant is a
-// peoplev1.Seat: a workspace, an initiative and a pseudonym. If the person has no account, accounts contains one empty
-// string.
-func (p erasurePlan) accountsAndParticipants(
-	conn accountdb.Conn,
-) (accounts []string, participants []*peoplev1.Seat, err error) {
-	if p.account == "" {
-		participant := &peoplev1.Seat{Workspace: p.workspace, Initiative: p.initiative, Participant: p.participant}
-		return []string{""}, []*peoplev1.Seat{participant}, nil
-	}
-	if accounts, err = mergedAccounts(conn, p.account); err != nil {
-		return nil, nil, err
-	}
-
-	addParticipantIfNew := func(row *sql.Rows) error {
-		participant := &peoplev1.Seat{}
-		err := row.Scan(&participant.Workspace, &participant.Initiative, &participant.Participant)
-		if !slices.ContainsFunc(participants, func(s *peoplev1.Seat) bool { return proto.Equal(s, participant) }) {
-			participants = append(participants, participant)
-		}
-		return err
-	}
-
-	for _, account := range accounts {
-		err := conn.Query(`SELECT workspace, initiative, participant FROM membership
-			WHERE account = ? AND participant <> '' AND ? IN ('', workspace) ORDER BY workspace, initiative`,
-			account, p.workspace).Each(addParticipantIfNew)
-		if err != nil {
-			return nil, nil, err
-		}
-	}
-
-	// A person who joined twice also has a duplicate participant, which may have no account. Add the confirmed
-	// duplicates. The column "first" is the original participant, and "known" means confirmed.
-	for _, participant := range slices.Clone(participants) {
-		err := conn.Query(`SELECT workspace, initiative, participant FROM merged
-			WHERE known AND workspace = ? AND initiative = ? AND first = ?`,
-			participant.Workspace, participant.Initiative, participant.Participant).Each(addParticipantIfNew)
-		if err != nil {
-			return nil, nil, err
-		}
-	}
-
-	return accounts, participants, nil
 }

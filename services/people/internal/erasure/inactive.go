@@ -127,9 +127,6 @@ func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]era
 //   - they are a participant who is not in nonContributors, in any initiative;
 //   - they are an administrator, because without administrators no one could grant access.
 func (p erasurePlan) isPersonActive(tx *accountdb.Tx, nonContributors map[string]bool, since time.Time) (bool, error) {
-	if p.account == "" { // a participant without an account cannot have signed in
-		return false, nil
-	}
 	accounts, participants, err := p.accountsAndParticipants(tx.Conn)
 	if err != nil {
 		return false, err

@@ -119,7 +119,7 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan era
 	}
 
 	// Collect all of the person's accounts, to check whether any of them administers the whole installation.
-	accounts, err := mergedAccounts(tx.Conn, plan.account)
+	accounts, _, err := followMerges(tx.Conn, plan.account)
 	if err != nil {
 		return plan, err
 	}

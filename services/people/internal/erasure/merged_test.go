@@ -1,0 +1,71 @@
+package erasure_test
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/bus/call/peoplecall"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	. "tavolo/services/people/internal/peopletest"
+)
+
+// startMerged returns a seat that a facilitator listed, and its person, who has joined later on her phone.
+func startMerged(t *testing.T) (s *Server, listed string, dina Person) {
+	t.Parallel()
+	s, _, dina = StartWithGroup(t)
+	listed = s.Enrol("orari", "u9")[0]
+	merge(s, Pseudonym(dina), listed)
+	return s, listed, dina
+}
+
+func merge(s *Server, duplicate, first string) {
+	Must(s, peoplecall.SetMerged,
+		&peoplev1.SetMergedRequest{Workspace: "dsm", Initiative: "orari", Merged: map[string]string{duplicate: first}})
+}
+
+func requestFor(participant string) *peoplev1.AskToForgetRequest {
+	return &peoplev1.AskToForgetRequest{Workspace: "dsm", Initiative: "orari", Participant: participant, Reason: "Lettera"}
+}
+
+func wantDueSeats(s *Server, want ...string) {
+	s.T.Helper()
+	s.AdvanceClock(Week)
+	WantEqual(s.T, "seats to erase", WantLen(s.T, "erasures", beginErasures(s), 1)[0].Seats, seats(want...))
+}
+
+func TestOwnErasureCoversTheListedSeat(t *testing.T) {
+	s, listed, dina := startMerged(t)
+	requestErasure(s, ownRequest(dina))
+	wantDueSeats(s, listed, Pseudonym(dina))
+}
+
+func TestErasureOfTheListedSeatReachesHerPhone(t *testing.T) {
+	s, listed, dina := startMerged(t)
+	due := requestErasure(s, requestFor(listed))
+	WantEqual(t, "due time on her phone", s.Me(dina.Device).ForgottenAt.AsTime(), due)
+	wantDueSeats(s, listed, Pseudonym(dina))
+}
+
+func TestErasureCoversTwoSeatsWithoutAccounts(t *testing.T) {
+	t.Parallel()
+	s := StartWithLink(t)
+	both := s.Enrol("orari", "u8", "u9")
+	merge(s, both[1], both[0])
+
+	onlyDuplicate := &peoplev1.UnusedRequest{Workspace: "dsm", Since: timestamppb.New(s.Now()), Seats: seats(both[1])}
+	WantEqual(t, "erasures of a person who comes under her first seat", Must(s, peoplecall.ScheduleInactive, onlyDuplicate).Told, 0)
+
+	requestErasure(s, requestFor(both[1]))
+	wantDueSeats(s, both...)
+}
+
+func TestErasureSparesASeatThatHasNotConfirmed(t *testing.T) {
+	t.Parallel()
+	s, _, dina := StartWithGroup(t)
+	ugo := s.Join("link", "Ugo")
+	merge(s, Pseudonym(ugo), Pseudonym(dina))
+
+	requestErasure(s, ownRequest(ugo))
+	wantDueSeats(s, Pseudonym(ugo))
+}
