@@ -102,10 +102,9 @@ func CodeOf(err error) string {
 }
 
 // Events wraps each payload message in an Event that occurred at the given time.
-func Events(at *timestamppb.Timestamp, payloads ...proto.Message) []*eventv1.Event {
-	events := make([]*eventv1.Event, len(payloads))
-	for i, payload := range payloads {
-		events[i] = eventv1.NewEvent(at, payload)
+func Events(at *timestamppb.Timestamp, payloads ...proto.Message) (events []*eventv1.Event) {
+	for _, payload := range payloads {
+		events = append(events, eventv1.NewEvent(at, payload))
 	}
 	return events
 }

@@ -168,7 +168,8 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		participant := c.ConfirmPerson.Participant
 		return emit(&eventv1.PersonConfirmed{Participant: participant, Card: c.ConfirmPerson.Card}, s.checkMember(participant))
 	case *commandv1.Command_MergeSeats:
-		return emit(s.mergeParticipants(c.MergeSeats))
+		facts, err := s.mergeParticipants(c.MergeSeats)
+		return decider.Events(at, facts...), err
 	case *commandv1.Command_SplitSeats:
 		return emit(s.splitParticipants(c.SplitSeats))
 	case *commandv1.Command_EndMembership:

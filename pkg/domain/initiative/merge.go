@@ -63,7 +63,7 @@ func (s *State) IDsOf(participant string) []string {
 func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.orderedPair(a, b)] }
 
 // mergeParticipants merges the participant who was enrolled later into the other. Organisations cannot be merged.
-func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error) {
+func (s *State) mergeParticipants(c *commandv1.MergeSeats) ([]proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.With)); err != nil {
 		return nil, err
 	}
@@ -80,7 +80,22 @@ func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error
 		return nil, decider.Refuse("initiative/merge-body")
 	}
 
-	return &eventv1.SeatsMerged{Participant: orderedIDs.second, Into: orderedIDs.first}, nil
+	merged := &eventv1.SeatsMerged{Participant: orderedIDs.second, Into: orderedIDs.first}
+	return append([]proto.Message{merged}, carriedRefusals(&later, &earlier)...), nil
+}
+
+// carriedRefusals repeats a duplicate's refusals for the first seat, under which the person is shown from now on. Only a
+// later yes of her own there stays.
+func carriedRefusals(duplicate, first *Member) (refusals []proto.Message) {
+	for _, code := range []string{NameInMinutes, WordsInMinutes, CapacityBesideName} {
+		answer := first.ConsentSource(code)
+		hasChangedHerMind := answer.Kind == OwnAnswer && answer.At.After(duplicate.ConsentSource(code).At)
+		if duplicate.SaysNo(code) && !first.SaysNo(code) && !hasChangedHerMind {
+			version := duplicate.Consents[duplicate.consentIndex(code)].Version
+			refusals = append(refusals, &eventv1.ConsentStated{Participant: first.Participant, Consent: code, Version: version})
+		}
+	}
+	return refusals
 }
 
 func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error) {

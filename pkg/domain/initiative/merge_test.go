@@ -30,6 +30,20 @@ func TestMergeSeats_KeepsTheFirst(t *testing.T) {
 	scenario(t).Given(opened, u1, ward).When(mergeTwo).Refused("initiative/merge-body")
 }
 
+func TestMergeSeats_KeepsTheDuplicatesRefusals(t *testing.T) {
+	t.Parallel()
+
+	name := func(participant string, given bool) *eventv1.ConsentStated {
+		return &eventv1.ConsentStated{Participant: participant, Consent: initiative.NameInMinutes, Given: given, Version: 3}
+	}
+	unasked := &eventv1.ConsentStated{Participant: "u2", Consent: initiative.WordsInMinutes, Unasked: true}
+
+	scenario(t).Given(opened, u1, u2, name("u2", false), unasked).When(mergeTwo).Then(mergedTwo, name("u1", false))
+	scenario(t).Given(opened, u1, u2, name("u2", false), name("u1", true)).When(mergeTwo).Then(mergedTwo, name("u1", false))
+	scenario(t).Given(opened, u1, u2, name("u1", false), name("u2", false)).When(mergeTwo).Then(mergedTwo)
+	scenario(t).Given(opened, u1, u2, name("u2", true)).When(mergeTwo).Then(mergedTwo)
+}
+
 func TestSplitSeats_UndoesAMerge(t *testing.T) {
 	t.Parallel()
 	scenario(t).Given(opened, u1, u2, mergedTwo).When(splitTwo).Then(splitAgain)
