@@ -53,17 +53,24 @@ func FillInAccounts(
 	return accounts, values, errors.Join(err, db.Close(), older.Close())
 }
 
-// EndLostSeats ends the seats in dir for which isLost is true, and returns how many gave access. It is idempotent. The
+// Lost says what a restored record lacks.
+type Lost struct {
+	Participant func(workspace, participant string) bool
+	// Recipient takes the number of a survey's outside recipient, from 1.
+	Recipient func(workspace, survey string, number int) bool
+}
+
+// EndLostSeats ends the lost seats and invitations in dir, and returns how many seats gave access. It is idempotent. The
 // keys of their names and texts stay, because the operator may yet restore a newer record that has them.
-func EndLostSeats(ctx context.Context, dir string, isLost func(workspace, participant string) bool) (ended int, err error) {
+func EndLostSeats(ctx context.Context, dir string, lost Lost) (ended int, err error) {
 	db, err := accountdb.OpenStopped(ctx, dir)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
-	seats, err := db.Read(ctx).LostSeats(isLost)
-	if err != nil || len(seats) == 0 {
+	seats, err := db.Read(ctx).LostSeats(lost.Participant)
+	if err != nil {
 		return 0, err
 	}
 
@@ -77,7 +84,7 @@ func EndLostSeats(ctx context.Context, dir string, isLost func(workspace, partic
 				ended++
 			}
 		}
-		return nil
+		return tx.DeleteLostOrganisations(lost.Recipient)
 	})
 	return ended, err
 }

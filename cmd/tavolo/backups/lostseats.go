@@ -17,23 +17,30 @@ import (
 )
 
 // The accounts are newer than a restored record. A person who joined in between would read her group without being on
-// its list, and no facilitator could remove her.
+// its list, and no facilitator could remove her. An organisation that was added to a survey in between would get the
+// code of the next one, which takes its number.
 
-type seat struct{ stream, participant string }
+type idInStream struct{ stream, id string }
 
-// recordedSeats are those that a record has ever had.
-type recordedSeats map[seat]bool
+// recordedSeats has the participants that a record has ever had, and the number of each survey's outside recipients.
+type recordedSeats struct {
+	participants map[idInStream]bool
+	recipients   map[idInStream]int
+}
 
 func (seats recordedSeats) add(stream string, commit *eventv1.Commit) {
 	for _, event := range commit.Events {
 		if enrolment := event.GetParticipantEnrolled(); enrolment != nil {
-			seats[seat{stream, enrolment.Participant}] = true
+			seats.participants[idInStream{stream, enrolment.Participant}] = true
+		}
+		if added := event.GetRecipientsAdded(); added != nil {
+			seats.recipients[idInStream{stream, commit.AggregateId}] += int(added.People) + len(added.Organisations)
 		}
 	}
 }
 
 func (f *filler) readSeats() (recordedSeats, error) {
-	seats := recordedSeats{}
+	seats := recordedSeats{participants: map[idInStream]bool{}, recipients: map[idInStream]int{}}
 	var decodeErr error
 	_, err := natsfiles.Survey(filepath.Join(f.dir, datadir.LogFolder), func(stream string, _ uint64, encoded []byte) {
 		commit := &eventv1.Commit{}
@@ -41,7 +48,7 @@ func (f *filler) readSeats() (recordedSeats, error) {
 		seats.add(stream, commit)
 	})
 	if err := errors.Join(err, decodeErr); err != nil {
-		return nil, fmt.Errorf("%s: %w", terminal.Text("cli/record-not-opened"), err)
+		return seats, fmt.Errorf("%s: %w", terminal.Text("cli/record-not-opened"), err)
 	}
 	return seats, nil
 }
@@ -69,8 +76,14 @@ func (seats recordedSeats) addLater(ctx context.Context, server *eventlog.Log, b
 
 // endLostSeats ends the seats in keysDir that the record lacks. The restore of one department spares the others.
 func (r Restore) endLostSeats(ctx context.Context, staged *filler, keysDir string, recorded recordedSeats) (err error) {
-	staged.endedSeats, err = people.EndLostSeats(ctx, keysDir, func(workspace, participant string) bool {
-		return (r.workspace == "" || workspace == r.workspace) && !recorded[seat{eventlog.Stream(workspace), participant}]
+	isRestored := func(workspace string) bool { return r.workspace == "" || workspace == r.workspace }
+	staged.endedSeats, err = people.EndLostSeats(ctx, keysDir, people.Lost{
+		Participant: func(workspace, participant string) bool {
+			return isRestored(workspace) && !recorded.participants[idInStream{eventlog.Stream(workspace), participant}]
+		},
+		Recipient: func(workspace, survey string, number int) bool {
+			return isRestored(workspace) && number > recorded.recipients[idInStream{eventlog.Stream(workspace), survey}]
+		},
 	})
 	return err
 }

@@ -102,7 +102,7 @@ func invite(
 		alreadyInvited := slices.ContainsFunc(invitations.Organisations, func(invitation *peoplev1.OrganisationMail) bool {
 			return invitation.Respondent == recipient.Respondent && invitation.Address == email
 		})
-		if !alreadyInvited {
+		if !alreadyInvited || !recipient.HasCode {
 			respondents = append(respondents, recipient.Respondent)
 			addresses = append(addresses, &peoplev1.OrganisationAddress{Respondent: recipient.Respondent, Address: email})
 		}

@@ -128,6 +128,8 @@ func describeNonRespondent(
 		organisation.HasWrongAddress = true
 	case invitation.Address == "":
 		organisation.MailStatus = loc.Say("page/mail-stopped")
+	case !recipient.HasCode:
+		organisation.MailStatus = loc.Say("page/mail-code-void", "address", invitation.Address)
 	case invitation.Sent == 0:
 		organisation.MailStatus = loc.Say("page/mail-soon", "address", invitation.Address)
 	default:

@@ -50,3 +50,26 @@ func (c Conn) EndSeat(seat *peoplev1.Seat) (hadAccess bool, err error) {
 
 	return hadAccess, c.Exec(`DELETE FROM merged WHERE workspace = ? AND initiative = ? AND ? IN (participant, first)`, where...)
 }
+
+// DeleteLostOrganisations deletes the addresses and codes of the organisations that a restored record lacks.
+func (c Conn) DeleteLostOrganisations(isLost func(workspace, survey string, number int) bool) error {
+	var row struct {
+		id, workspace, survey string
+		number                int
+	}
+	query := c.Query(`SELECT id, workspace, questionnaire, CAST(substr(respondent, 2) AS INTEGER) FROM organisation`)
+	all, err := sqlq.Select(query, &row, &row.id, &row.workspace, &row.survey, &row.number)
+	if err != nil {
+		return err
+	}
+
+	for _, o := range all {
+		if !isLost(o.workspace, o.survey, o.number) {
+			continue
+		}
+		if err := c.Exec(`DELETE FROM organisation WHERE id = ?`, o.id); err != nil {
+			return err
+		}
+	}
+	return nil
+}

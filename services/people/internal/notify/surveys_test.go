@@ -13,6 +13,7 @@ import (
 	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
 )
 
@@ -53,6 +54,23 @@ func (f *fixture) inviteToSurvey(addresses ...*peoplev1.OrganisationAddress) ([]
 
 func (f *fixture) organisations() []*peoplev1.OrganisationMail {
 	return OK(f.inviteToSurvey())(f.T)
+}
+
+func TestRestoreDropsTheAddressesOfLostOrganisations(t *testing.T) {
+	t.Parallel()
+	f := startWithSurvey(t)
+	OK(f.inviteToSurvey(department("1", "perugia@example.it"), department("2", "trento@example.it")))(t)
+	f.Stop()
+
+	OK(people.EndLostSeats(t.Context(), f.Dir, people.Lost{
+		Participant: func(string, string) bool { return false },
+		Recipient: func(workspace, survey string, number int) bool {
+			return workspace+" "+survey == "ricerca gruppo:q1" && number > 1
+		},
+	}))(t)
+
+	f.Restart()
+	WantEqual(t, "the remaining address", WantLen(t, "organisations", f.organisations(), 1)[0].Address, "perugia@example.it")
 }
 
 func department(number, address string) *peoplev1.OrganisationAddress {
