@@ -26,6 +26,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -392,7 +393,7 @@ func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*bal
 }
 
 func (s *Service) newBox(key *ballotBoxKey) *ballotBox {
-	box := &ballotBox{stream: s.stream, confirmed: s.confirmed, key: key}
+	box := &ballotBox{stream: s.stream, confirmed: s.confirmed, key: key, lacksBallots: &atomic.Bool{}}
 	box.reset()
 	return box
 }

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -50,6 +51,8 @@ type ballotBox struct {
 	confirmed  confirmedCounts
 	key        *ballotBoxKey
 	paddedSize int // length in bytes to which every ballot is padded
+	// lacksBallots is the result of the last reading, for the health checks.
+	lacksBallots *atomic.Bool
 
 	// closeMu serializes counting and closing, and guards statsFailingSince.
 	closeMu sync.Mutex
@@ -86,6 +89,9 @@ func (b *ballotBox) readNewer(ctx context.Context, visit func(*storedBallot)) er
 			err = b.checkComplete(noted)
 			b.isCacheCurrent = err == nil
 			return err
+		}
+		if hasErrorCode(err, jetstream.JSErrCodeStreamNotFound) {
+			return b.noteLostStream()
 		}
 		if err != nil {
 			return fmt.Errorf("ballots: read ballots from the stream: %w", err)

@@ -84,18 +84,28 @@ func (b *ballotBox) confirmedCount() uint64 { return uint64(len(b.ballots) + b.r
 // checkComplete takes the count that was noted before the box was read, because another process may have added to both
 // since. If the file has gone meanwhile, the box was purged. The caller must hold b.mu.
 func (b *ballotBox) checkComplete(noted uint64) error {
-	counts, boxID := b.confirmed, b.key.boxID // the retest must not keep the key in memory
-	checkPurged := func(context.Context) error {
-		if counts.read(boxID) > 0 {
-			return errMissing
-		}
-		return nil
-	}
-	if b.confirmedCount() >= noted || counts.read(boxID) == 0 {
+	counts, boxID, lacksBallots := b.confirmed, b.key.boxID, b.lacksBallots // the retest must not keep the key in memory
+	lacksBallots.Store(b.confirmedCount() < noted && counts.read(boxID) > 0)
+	if !lacksBallots.Load() {
 		return nil
 	}
 
-	failedwrites.NoteLostBallots(b.stream.serviceConn, b.key.workspace, boxID, checkPurged)
+	failedwrites.NoteLostBallots(b.stream.serviceConn, b.key.workspace, boxID, func(context.Context) error {
+		if lacksBallots.Load() && counts.read(boxID) > 0 {
+			return errMissing
+		}
+		return nil
+	})
+	return errMissing
+}
+
+// noteLostStream reports that the server no longer has the stream of all boxes. Only a start creates it again.
+func (b *ballotBox) noteLostStream() error {
+	stream := b.stream
+	failedwrites.NoteLostBallots(stream.serviceConn, b.key.workspace, streamName, func(ctx context.Context) error {
+		_, err := stream.js.Stream(ctx, streamName)
+		return err
+	})
 	return errMissing
 }
 

@@ -21,6 +21,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/privacy/publishedcounts"
+	"tavolo/pkg/storage/failedwrites"
 	"tavolo/pkg/testkit/diskfaults"
 	"tavolo/pkg/testkit/testpdf"
 	"tavolo/pkg/testkit/testport"
@@ -106,6 +107,7 @@ func TestChecksNameEachFailingStoreAndRecover(t *testing.T) {
 		for _, store := range streamStores {
 			s.failAndRecover(store, nats.disk, nats.restart)
 		}
+		s.loseBallotStream(nats)
 	})
 }
 
@@ -176,6 +178,23 @@ func (s *checkedSystem) loseBackups() {
 	RunProgram(s.t, append([]string{"backup", "--data", s.data, "--to", record, "--keys-to", keys}, s.backupFlags...)...)
 	for _, dir := range []string{record, keys} {
 		s.moveAwayAndBack(dir, "upkeep/backup-gone", dir)
+	}
+}
+
+func (s *checkedSystem) loseBallotStream(nats *outsideNATS) {
+	nats.stop()
+	if err := os.RemoveAll(filepath.Join(nats.store, "jetstream", "BOX", "streams", "BOX")); err != nil {
+		s.t.Fatal(err)
+	}
+	nats.restart()
+
+	Until(s.t, "a vote meets the loss", func() bool {
+		s.voteInSecret()
+		return strings.Contains(scrape(s.t, s.base, s.data), failedwrites.CodeLostBallots)
+	})
+	s.expectProblem(failedwrites.CodeLostBallots, DSM)
+	if body, status := Get(s.operator, s.base+"/readyz"); status != http.StatusOK || strings.Contains(body, DSM) {
+		s.t.Errorf("/readyz = %d, %s; want 200 and no department", status, body)
 	}
 }
 
