@@ -322,12 +322,13 @@ func (c *Case) deriveRole(p Party) Judgement {
 func (c *Case) deriveRoleUnderCurrentRule(party Party) Judgement {
 	facts := c.factsAbout(party)
 	roleResult := facts.applyRules()
-	if roleResult.Role == None && c.undeclaredMayHaveHadSay(party) {
+	isLeftOpen := roleResult.Role == None && c.undeclaredMayHaveHadSay(party)
+	if isLeftOpen {
 		facts = c.factsAbout(party)
 		roleResult = Judgement{Who: party.Who, Role: Other, RoleAtDecision: Other, Reason: CapacityUndeclared}
 	}
 
-	if !c.OnlyRoles && !party.ByStanding && facts.knowsPower() {
+	if !c.OnlyRoles && !party.ByStanding && !isLeftOpen && facts.knowsPower() {
 		facts.addPowerFigures(&roleResult)
 	}
 

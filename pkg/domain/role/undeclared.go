@@ -22,7 +22,9 @@ func (c *Case) mayBeOfAnySide(p Participant) bool {
 	return !p.Away
 }
 
-func (c *Case) hasUndeclaredPerson() bool { return slices.ContainsFunc(c.Participants, c.mayBeOfAnySide) }
+func (c *Case) hasUndeclaredPerson() bool {
+	return slices.ContainsFunc(c.Participants, c.mayBeOfAnySide)
+}
 
 // undeclaredMayHaveHadSay reports whether a side would have another role than None if those people belonged to it.
 func (c *Case) undeclaredMayHaveHadSay(side Party) bool {
