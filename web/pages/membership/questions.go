@@ -192,7 +192,8 @@ func sideSource(member *apiv1.ParticipantView) *apiv1.AnswerSource {
 // isOwn reports whether only the member can change an answer. That she shows a side is hers if the side is.
 func (q question) isOwn(member *apiv1.ParticipantView) bool {
 	isHiddenByHer := q.code == showQuestion.code && member.SideSource.GetOwn() && q.answer(member) != "yes"
-	return q.source(member).GetOwn() || isHiddenByHer
+	isHalfAnswered := q.answer(member) == "" && q.isBegun(member)
+	return q.source(member).GetOwn() && !isHalfAnswered || isHiddenByHer
 }
 
 // statements leaves out the consents that the member answered themselves, unless the member is the writer. member is
