@@ -285,6 +285,11 @@ func (im Importer) enrol(ctx context.Context, file *minutesfile.File, recorded *
 	if len(newIDs) == 0 {
 		return people, nil
 	}
+	for _, member := range recorded.Members {
+		if slices.Contains(newIDs, member.Participant) { // an export without sides, which would enrol her a second time
+			return people, decider.Refuse("minutes/without-sides")
+		}
+	}
 
 	enrolled, err := bus.Call(ctx, im.Conn, peoplecall.Enrol, &peoplev1.EnrolRequest{
 		Workspace: file.Department.ID, Initiative: file.Initiative.ID, Refs: newIDs,

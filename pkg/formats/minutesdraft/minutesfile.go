@@ -49,7 +49,7 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		return &apiv1.Guess{Value: value, Line: findLineNumber(searchText)}
 	}
 
-	session, draft := file.Session, &apiv1.ReadDocumentResponse{}
+	session, draft := file.Session, &apiv1.ReadDocumentResponse{Session: file.Initiative.ID + ":" + file.Session.ID}
 	session.OpenedAt = session.OpenedAt.In(italy.Zone)
 	if !session.ClosedAt.IsZero() {
 		session.ClosedAt = session.ClosedAt.In(italy.Zone)

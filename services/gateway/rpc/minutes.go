@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"strings"
 
 	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -13,14 +14,27 @@ import (
 // the initiative, and may send each of the commands that the file was converted into.
 type ImportPermit func(workspace, initiative string, commands ...*commandv1.Command) error
 
-// readDocument records nothing.
+// readDocument records nothing. It refuses the minutes file of a meeting that the group has, because the draft would
+// become a second one, with any text that was erased since.
 func (api *API) readDocument(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.ReadDocumentRequest,
 ) (*apiv1.ReadDocumentResponse, error) {
 	if api.ExtractMinutes == nil {
 		return nil, decider.Refuse("gateway/no-import")
 	}
-	return api.ExtractMinutes(ctx, req)
+	draft, err := api.ExtractMinutes(ctx, req)
+	if err != nil || !strings.HasPrefix(draft.Session, req.Initiative+":") {
+		return draft, err
+	}
+
+	switch meeting, err := api.meetingSummary(ctx, req.Workspace, draft.Session); {
+	case decider.CodeOf(err) == "session/unknown":
+	case err != nil:
+		return nil, err
+	case meeting.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN, meeting.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED:
+		return nil, decider.Refuse("draft/already-recorded")
+	}
+	return draft, nil
 }
 
 // The target initiative is known only after the file is parsed, so the importer gets a callback that checks the

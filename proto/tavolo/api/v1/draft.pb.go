@@ -413,7 +413,9 @@ type ReadDocumentResponse struct {
 	// If `from` is unset: the hours at which the session may have begun, as hh:mm.
 	OfferedFrom []string `protobuf:"bytes,300,rep,name=offered_from,json=offeredFrom,proto3" json:"offered_from,omitempty"`
 	// If `until` is unset: the hours at which the session may have ended, as hh:mm.
-	OfferedUntil  []string `protobuf:"bytes,301,rep,name=offered_until,json=offeredUntil,proto3" json:"offered_until,omitempty"`
+	OfferedUntil []string `protobuf:"bytes,301,rep,name=offered_until,json=offeredUntil,proto3" json:"offered_until,omitempty"`
+	// Only for a minutes file: the full id of its session. A file whose session this group has held is refused.
+	Session       string `protobuf:"bytes,302,opt,name=session,proto3" json:"session,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -551,6 +553,13 @@ func (x *ReadDocumentResponse) GetOfferedUntil() []string {
 		return x.OfferedUntil
 	}
 	return nil
+}
+
+func (x *ReadDocumentResponse) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
 }
 
 // UnusedText is a part of the document that the draft does not use.
@@ -1163,7 +1172,7 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"\x05sheet\x18\x06 \x01(\tR\x05sheet\x12\x10\n" +
 	"\x03day\x18\a \x01(\tR\x03day\x123\n" +
 	"\aread_as\x18\xac\x02 \x01(\x0e2\x19.tavolo.api.v1.SuggestionR\x06readAs\x12\x17\n" +
-	"\x06voters\x18\xad\x02 \x03(\tR\x06voters\"\xc1\x04\n" +
+	"\x06voters\x18\xad\x02 \x03(\tR\x06voters\"\xdc\x04\n" +
 	"\x14ReadDocumentResponse\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12&\n" +
 	"\x03day\x18\x02 \x01(\v2\x14.tavolo.api.v1.GuessR\x03day\x12(\n" +
@@ -1180,7 +1189,8 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"\x05sheet\x18\f \x01(\tR\x05sheet\x12\x12\n" +
 	"\x04days\x18\r \x03(\tR\x04days\x12\"\n" +
 	"\foffered_from\x18\xac\x02 \x03(\tR\vofferedFrom\x12$\n" +
-	"\roffered_until\x18\xad\x02 \x03(\tR\fofferedUntil\"\xab\x02\n" +
+	"\roffered_until\x18\xad\x02 \x03(\tR\fofferedUntil\x12\x19\n" +
+	"\asession\x18\xae\x02 \x01(\tR\asession\"\xab\x02\n" +
 	"\n" +
 	"UnusedText\x12\x12\n" +
 	"\x04line\x18\x01 \x01(\rR\x04line\x12\x14\n" +

@@ -194,6 +194,13 @@ export declare type ReadDocumentResponseJson = {
    * @generated from field: repeated string offered_until = 301;
    */
   offeredUntil?: string[];
+
+  /**
+   * Only for a minutes file: the full id of its session. A file whose session this group has held is refused.
+   *
+   * @generated from field: string session = 302;
+   */
+  session?: string;
 };
 
 /**
