@@ -65,7 +65,7 @@ func TestTopicWithdrawnEarlyReachesNoOtherMember(t *testing.T) {
 	nadia.SendAll(&commandv1.WithdrawItem{Workspace: DSM, Item: early})
 	expectGone("before the meeting")
 
-	marta.SendAll(&commandv1.OpenSession{Workspace: DSM, Session: plannedSession, WithoutWithdrawn: true})
+	marta.SendAll(&commandv1.OpenSession{Workspace: DSM, Session: plannedSession})
 	nadia.SendAll(&commandv1.WithdrawItem{Workspace: DSM, Item: late})
 	ExpectCode(t, "an item of an open meeting", piero.SearchKinds("zattere"), "item")
 	marta.SendAll(&commandv1.CloseSession{Workspace: DSM, Session: plannedSession})
@@ -78,7 +78,7 @@ func TestTopicWithdrawnEarlyReachesNoOtherMember(t *testing.T) {
 	srv.Operator().Evaluator("Eva").ExpectPage(group+"/items", nil, http.StatusOK, "zittisce", "!Nadia", "!Piero")
 }
 
-func TestReleasedProgramKeepsWithdrawnItemOnItsAgenda(t *testing.T) {
+func TestProgramsOpeningDropsAWithdrawnItem(t *testing.T) {
 	t.Parallel()
 
 	const topic = Orari + ":ritirato"
@@ -90,13 +90,11 @@ func TestReleasedProgramKeepsWithdrawnItemOnItsAgenda(t *testing.T) {
 		&commandv1.SetAgenda{Workspace: DSM, Session: plannedSession, Items: []string{topic}},
 		&commandv1.WithdrawItem{Workspace: DSM, Item: topic})
 
-	planned := MustCallAs[apiv1.SessionView](program, &apiv1.GetSessionRequest{Workspace: DSM, Session: plannedSession})
-	if len(planned.Items) != 1 {
-		t.Errorf("the agenda has %v, want the withdrawn item", planned.Items)
+	program.SendAll(&commandv1.OpenSession{Workspace: DSM, Session: plannedSession})
+	opened := MustCallAs[apiv1.SessionView](program, &apiv1.GetSessionRequest{Workspace: DSM, Session: plannedSession})
+	if len(opened.Items) > 0 {
+		t.Errorf("the agenda has %v, want no item", opened.Items)
 	}
-	program.SendAll(
-		&commandv1.OpenSession{Workspace: DSM, Session: plannedSession},
-		&commandv1.SetCurrentItem{Workspace: DSM, Session: plannedSession, Item: topic})
 }
 
 func TestPlaceWithWebAddressStaysInTheGroup(t *testing.T) {

@@ -194,7 +194,7 @@ func decideSession(
 	}
 
 	events = mergeSeatedDuplicates(a, cmd, events, group)
-	if !cmd.GetOpenSession().GetWithoutWithdrawn() {
+	if cmd.GetOpenSession() == nil || cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT { // minutes state their agenda
 		return events, nil
 	}
 	return dropWithdrawnItems(a, events, group, load)

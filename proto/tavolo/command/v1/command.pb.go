@@ -5255,7 +5255,7 @@ type OpenSession struct {
 	// The session took place at its planned start, and is written up now. The opening gets that time, and so does each
 	// entry until the session is closed. Its outcomes count as written down later, and no vote can be opened.
 	OnPlannedDay bool `protobuf:"varint,1400,opt,name=on_planned_day,json=onPlannedDay,proto3" json:"on_planned_day,omitempty"`
-	// Takes the withdrawn items off the agenda, unless the session has already recorded something under them.
+	// Ignored, because every opening takes the withdrawn items off the agenda. Entries that wait in a browser can have it.
 	WithoutWithdrawn bool `protobuf:"varint,1500,opt,name=without_withdrawn,json=withoutWithdrawn,proto3" json:"without_withdrawn,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache

@@ -187,7 +187,7 @@ function FirstMeeting({ group: { workspace, initiative } }: { group: Group }) {
       });
       isPrepared.current = true;
     }
-    if (opens) receipt = await tell("SessionService/OpenSession", { workspace, session, withoutWithdrawn: true });
+    if (opens) receipt = await tell("SessionService/OpenSession", { workspace, session });
 
     await ask("SessionService/GetSession", { workspace, session, atLeastSequence: receipt.sequence ?? "0" });
     go(address.session(workspace, session));

@@ -55,7 +55,6 @@ export function beginMeeting(
   const opening = newEntry(session, "SessionService/OpenSession", {
     workspace,
     session,
-    withoutWithdrawn: true,
     ...(onPlannedDay && { onPlannedDay }),
   });
   if (!isCopy) return outbox().submit(opening);

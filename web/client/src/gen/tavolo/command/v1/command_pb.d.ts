@@ -2466,7 +2466,7 @@ export declare type OpenSessionJson = {
   onPlannedDay?: boolean;
 
   /**
-   * Takes the withdrawn items off the agenda, unless the session has already recorded something under them.
+   * Ignored, because every opening takes the withdrawn items off the agenda. Entries that wait in a browser can have it.
    *
    * @generated from field: bool without_withdrawn = 1500;
    */
