@@ -13,7 +13,7 @@ const budgets = {
   decision: 64.5,
   enter: 64.8,
   following: 60.2,
-  home: 71.8,
+  home: 71.9,
   settings: 63.9,
   me: 71.9,
   nowhere: 54.3,

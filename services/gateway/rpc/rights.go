@@ -67,7 +67,7 @@ func (api *API) renewRight(
 		return nil, err
 	}
 
-	return CallPeople(ctx, api, peoplecall.RenewRight, req)
+	return CallPeople(ctx, api, peoplecall.RenewRight, &peoplev1.RenewRightRequest{Renewal: req, By: reqCtx.Account})
 }
 
 // createToken creates an API token. The secret is returned only in this response; the people service stores its hash.

@@ -81,7 +81,7 @@ var (
 	MakeAdmin     = declare[*peoplev1.BelongRequest, *peoplev1.BelongResponse]("belong", forGateway)
 	ListRights    = declare[*apiv1.ListRightsRequest, *apiv1.ListRightsResponse]("rights", forGateway)
 	WithdrawRight = declare[*apiv1.WithdrawRightRequest, *apiv1.ListRightsResponse]("withdraw_right", forGateway)
-	RenewRight    = declare[*apiv1.RenewRightRequest, *apiv1.ListRightsResponse]("renew_right", forGateway)
+	RenewRight    = declare[*peoplev1.RenewRightRequest, *apiv1.ListRightsResponse]("renew_right", forGateway)
 	// ListReaders returns only the rights, and adds those of the valid tokens that facilitate.
 	ListReaders = declare[*apiv1.ListRightsRequest, *apiv1.ListRightsResponse]("readers", forGateway)
 	// RecordRightUse notes that a person used one of their permissions (rights) today.

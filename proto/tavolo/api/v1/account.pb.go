@@ -41,6 +41,8 @@ const (
 	SignedOut_SIGNED_OUT_CARD SignedOut = 4
 	// The server does not know the device, for example after a restore or an erasure.
 	SignedOut_SIGNED_OUT_UNKNOWN SignedOut = 5
+	// Its card or confirmation has ended, because the facilitator said that an intruder had used her name.
+	SignedOut_SIGNED_OUT_ADMISSION SignedOut = 6
 )
 
 // Enum value maps for SignedOut.
@@ -52,6 +54,7 @@ var (
 		3: "SIGNED_OUT_ELSEWHERE",
 		4: "SIGNED_OUT_CARD",
 		5: "SIGNED_OUT_UNKNOWN",
+		6: "SIGNED_OUT_ADMISSION",
 	}
 	SignedOut_value = map[string]int32{
 		"SIGNED_OUT_UNSPECIFIED": 0,
@@ -60,6 +63,7 @@ var (
 		"SIGNED_OUT_ELSEWHERE":   3,
 		"SIGNED_OUT_CARD":        4,
 		"SIGNED_OUT_UNKNOWN":     5,
+		"SIGNED_OUT_ADMISSION":   6,
 	}
 )
 
@@ -4322,14 +4326,15 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x17\n" +
 	"\aat_once\x18\x05 \x01(\bR\x06atOnce\"I\n" +
 	"\x14ForgetPersonResponse\x121\n" +
-	"\x06due_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05dueAt*\x9c\x01\n" +
+	"\x06due_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05dueAt*\xb6\x01\n" +
 	"\tSignedOut\x12\x1a\n" +
 	"\x16SIGNED_OUT_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11SIGNED_OUT_UNUSED\x10\x01\x12\x15\n" +
 	"\x11SIGNED_OUT_SHARED\x10\x02\x12\x18\n" +
 	"\x14SIGNED_OUT_ELSEWHERE\x10\x03\x12\x13\n" +
 	"\x0fSIGNED_OUT_CARD\x10\x04\x12\x16\n" +
-	"\x12SIGNED_OUT_UNKNOWN\x10\x05*\xaf\x01\n" +
+	"\x12SIGNED_OUT_UNKNOWN\x10\x05\x12\x18\n" +
+	"\x14SIGNED_OUT_ADMISSION\x10\x06*\xaf\x01\n" +
 	"\bReturned\x12\x18\n" +
 	"\x14RETURNED_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11RETURNED_BY_WORDS\x10\x01\x12\x16\n" +

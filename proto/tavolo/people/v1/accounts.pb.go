@@ -1644,6 +1644,61 @@ func (x *SetGrantRequest) GetAccount() string {
 	return ""
 }
 
+// RenewRightRequest changes the last day of a right.
+type RenewRightRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The requested change.
+	Renewal *v1.RenewRightRequest `protobuf:"bytes,1,opt,name=renewal,proto3" json:"renewal,omitempty"`
+	// Id of the caller's account. Empty: the operator.
+	By            string `protobuf:"bytes,2,opt,name=by,proto3" json:"by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewRightRequest) Reset() {
+	*x = RenewRightRequest{}
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewRightRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewRightRequest) ProtoMessage() {}
+
+func (x *RenewRightRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewRightRequest.ProtoReflect.Descriptor instead.
+func (*RenewRightRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *RenewRightRequest) GetRenewal() *v1.RenewRightRequest {
+	if x != nil {
+		return x.Renewal
+	}
+	return nil
+}
+
+func (x *RenewRightRequest) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
 // BelongRequest makes a person the administrator of a workspace that they created.
 type BelongRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1657,7 +1712,7 @@ type BelongRequest struct {
 
 func (x *BelongRequest) Reset() {
 	*x = BelongRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[27]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1669,7 +1724,7 @@ func (x *BelongRequest) String() string {
 func (*BelongRequest) ProtoMessage() {}
 
 func (x *BelongRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[27]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1682,7 +1737,7 @@ func (x *BelongRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BelongRequest.ProtoReflect.Descriptor instead.
 func (*BelongRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *BelongRequest) GetAccount() string {
@@ -1708,7 +1763,7 @@ type BelongResponse struct {
 
 func (x *BelongResponse) Reset() {
 	*x = BelongResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[28]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1720,7 +1775,7 @@ func (x *BelongResponse) String() string {
 func (*BelongResponse) ProtoMessage() {}
 
 func (x *BelongResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[28]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1733,7 +1788,7 @@ func (x *BelongResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BelongResponse.ProtoReflect.Descriptor instead.
 func (*BelongResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{29}
 }
 
 // KeepWayBackRequest stores the hash of a person's new recovery words. Earlier ones become invalid.
@@ -1751,7 +1806,7 @@ type KeepWayBackRequest struct {
 
 func (x *KeepWayBackRequest) Reset() {
 	*x = KeepWayBackRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[29]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1763,7 +1818,7 @@ func (x *KeepWayBackRequest) String() string {
 func (*KeepWayBackRequest) ProtoMessage() {}
 
 func (x *KeepWayBackRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[29]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1776,7 +1831,7 @@ func (x *KeepWayBackRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepWayBackRequest.ProtoReflect.Descriptor instead.
 func (*KeepWayBackRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *KeepWayBackRequest) GetAccount() string {
@@ -1809,7 +1864,7 @@ type KeepWayBackResponse struct {
 
 func (x *KeepWayBackResponse) Reset() {
 	*x = KeepWayBackResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[30]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1821,7 +1876,7 @@ func (x *KeepWayBackResponse) String() string {
 func (*KeepWayBackResponse) ProtoMessage() {}
 
 func (x *KeepWayBackResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[30]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1834,7 +1889,7 @@ func (x *KeepWayBackResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepWayBackResponse.ProtoReflect.Descriptor instead.
 func (*KeepWayBackResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{31}
 }
 
 // ComeBackRequest signs a device in with recovery words.
@@ -1858,7 +1913,7 @@ type ComeBackRequest struct {
 
 func (x *ComeBackRequest) Reset() {
 	*x = ComeBackRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[31]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1870,7 +1925,7 @@ func (x *ComeBackRequest) String() string {
 func (*ComeBackRequest) ProtoMessage() {}
 
 func (x *ComeBackRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[31]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1883,7 +1938,7 @@ func (x *ComeBackRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ComeBackRequest.ProtoReflect.Descriptor instead.
 func (*ComeBackRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ComeBackRequest) GetSecret() []byte {
@@ -1943,7 +1998,7 @@ type MakeIconRequest struct {
 
 func (x *MakeIconRequest) Reset() {
 	*x = MakeIconRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[32]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1955,7 +2010,7 @@ func (x *MakeIconRequest) String() string {
 func (*MakeIconRequest) ProtoMessage() {}
 
 func (x *MakeIconRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[32]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1968,7 +2023,7 @@ func (x *MakeIconRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeIconRequest.ProtoReflect.Descriptor instead.
 func (*MakeIconRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *MakeIconRequest) GetAccount() string {
@@ -2003,7 +2058,7 @@ type MakeIconResponse struct {
 
 func (x *MakeIconResponse) Reset() {
 	*x = MakeIconResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[33]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2015,7 +2070,7 @@ func (x *MakeIconResponse) String() string {
 func (*MakeIconResponse) ProtoMessage() {}
 
 func (x *MakeIconResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[33]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2028,7 +2083,7 @@ func (x *MakeIconResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeIconResponse.ProtoReflect.Descriptor instead.
 func (*MakeIconResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *MakeIconResponse) GetMade() bool {
@@ -2054,7 +2109,7 @@ type ComeBackResponse struct {
 
 func (x *ComeBackResponse) Reset() {
 	*x = ComeBackResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[34]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2066,7 +2121,7 @@ func (x *ComeBackResponse) String() string {
 func (*ComeBackResponse) ProtoMessage() {}
 
 func (x *ComeBackResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[34]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2079,7 +2134,7 @@ func (x *ComeBackResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ComeBackResponse.ProtoReflect.Descriptor instead.
 func (*ComeBackResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ComeBackResponse) GetDevice() string {
@@ -2128,7 +2183,7 @@ type AskBackRequest struct {
 
 func (x *AskBackRequest) Reset() {
 	*x = AskBackRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[35]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2140,7 +2195,7 @@ func (x *AskBackRequest) String() string {
 func (*AskBackRequest) ProtoMessage() {}
 
 func (x *AskBackRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[35]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2153,7 +2208,7 @@ func (x *AskBackRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskBackRequest.ProtoReflect.Descriptor instead.
 func (*AskBackRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *AskBackRequest) GetInvitation() *LookRequest {
@@ -2225,7 +2280,7 @@ type ReturnsRequest struct {
 
 func (x *ReturnsRequest) Reset() {
 	*x = ReturnsRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[36]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2237,7 +2292,7 @@ func (x *ReturnsRequest) String() string {
 func (*ReturnsRequest) ProtoMessage() {}
 
 func (x *ReturnsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[36]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2250,7 +2305,7 @@ func (x *ReturnsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnsRequest.ProtoReflect.Descriptor instead.
 func (*ReturnsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ReturnsRequest) GetWorkspace() string {
@@ -2278,7 +2333,7 @@ type ReturnsResponse struct {
 
 func (x *ReturnsResponse) Reset() {
 	*x = ReturnsResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[37]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2290,7 +2345,7 @@ func (x *ReturnsResponse) String() string {
 func (*ReturnsResponse) ProtoMessage() {}
 
 func (x *ReturnsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[37]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2303,7 +2358,7 @@ func (x *ReturnsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnsResponse.ProtoReflect.Descriptor instead.
 func (*ReturnsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ReturnsResponse) GetReturns() []*Return {
@@ -2334,7 +2389,7 @@ type Return struct {
 
 func (x *Return) Reset() {
 	*x = Return{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[38]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2346,7 +2401,7 @@ func (x *Return) String() string {
 func (*Return) ProtoMessage() {}
 
 func (x *Return) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[38]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2359,7 +2414,7 @@ func (x *Return) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Return.ProtoReflect.Descriptor instead.
 func (*Return) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Return) GetId() string {
@@ -2419,7 +2474,7 @@ type ConfirmRequest struct {
 
 func (x *ConfirmRequest) Reset() {
 	*x = ConfirmRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[39]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2431,7 +2486,7 @@ func (x *ConfirmRequest) String() string {
 func (*ConfirmRequest) ProtoMessage() {}
 
 func (x *ConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[39]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2444,7 +2499,7 @@ func (x *ConfirmRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmRequest.ProtoReflect.Descriptor instead.
 func (*ConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ConfirmRequest) GetBy() string {
@@ -2483,7 +2538,7 @@ type ConfirmResponse struct {
 
 func (x *ConfirmResponse) Reset() {
 	*x = ConfirmResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[40]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2495,7 +2550,7 @@ func (x *ConfirmResponse) String() string {
 func (*ConfirmResponse) ProtoMessage() {}
 
 func (x *ConfirmResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[40]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2508,7 +2563,7 @@ func (x *ConfirmResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmResponse.ProtoReflect.Descriptor instead.
 func (*ConfirmResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ConfirmResponse) GetLeftBehind() []*v1.Membership {
@@ -2554,7 +2609,7 @@ type SetMergedRequest struct {
 
 func (x *SetMergedRequest) Reset() {
 	*x = SetMergedRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[41]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2566,7 +2621,7 @@ func (x *SetMergedRequest) String() string {
 func (*SetMergedRequest) ProtoMessage() {}
 
 func (x *SetMergedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[41]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2579,7 +2634,7 @@ func (x *SetMergedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMergedRequest.ProtoReflect.Descriptor instead.
 func (*SetMergedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *SetMergedRequest) GetWorkspace() string {
@@ -2633,7 +2688,7 @@ type SetMergedResponse struct {
 
 func (x *SetMergedResponse) Reset() {
 	*x = SetMergedResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[42]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2645,7 +2700,7 @@ func (x *SetMergedResponse) String() string {
 func (*SetMergedResponse) ProtoMessage() {}
 
 func (x *SetMergedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[42]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2658,7 +2713,7 @@ func (x *SetMergedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMergedResponse.ProtoReflect.Descriptor instead.
 func (*SetMergedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{43}
 }
 
 // KnowSeatRequest confirms that a participant who was merged with the person is this person.
@@ -2676,7 +2731,7 @@ type KnowSeatRequest struct {
 
 func (x *KnowSeatRequest) Reset() {
 	*x = KnowSeatRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[43]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2688,7 +2743,7 @@ func (x *KnowSeatRequest) String() string {
 func (*KnowSeatRequest) ProtoMessage() {}
 
 func (x *KnowSeatRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[43]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2701,7 +2756,7 @@ func (x *KnowSeatRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnowSeatRequest.ProtoReflect.Descriptor instead.
 func (*KnowSeatRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *KnowSeatRequest) GetAccount() string {
@@ -2734,7 +2789,7 @@ type KnowSeatResponse struct {
 
 func (x *KnowSeatResponse) Reset() {
 	*x = KnowSeatResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[44]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2746,7 +2801,7 @@ func (x *KnowSeatResponse) String() string {
 func (*KnowSeatResponse) ProtoMessage() {}
 
 func (x *KnowSeatResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[44]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2759,7 +2814,7 @@ func (x *KnowSeatResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnowSeatResponse.ProtoReflect.Descriptor instead.
 func (*KnowSeatResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{45}
 }
 
 // KnowRequest confirms that a new device belongs to the person.
@@ -2777,7 +2832,7 @@ type KnowRequest struct {
 
 func (x *KnowRequest) Reset() {
 	*x = KnowRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[45]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2789,7 +2844,7 @@ func (x *KnowRequest) String() string {
 func (*KnowRequest) ProtoMessage() {}
 
 func (x *KnowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[45]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2802,7 +2857,7 @@ func (x *KnowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnowRequest.ProtoReflect.Descriptor instead.
 func (*KnowRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *KnowRequest) GetAccount() string {
@@ -2835,7 +2890,7 @@ type KnowResponse struct {
 
 func (x *KnowResponse) Reset() {
 	*x = KnowResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[46]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2847,7 +2902,7 @@ func (x *KnowResponse) String() string {
 func (*KnowResponse) ProtoMessage() {}
 
 func (x *KnowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[46]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2860,7 +2915,7 @@ func (x *KnowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnowResponse.ProtoReflect.Descriptor instead.
 func (*KnowResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{47}
 }
 
 // NewsRequest asks where a person gets notifications. It can also add or end one of these ways.
@@ -2882,7 +2937,7 @@ type NewsRequest struct {
 
 func (x *NewsRequest) Reset() {
 	*x = NewsRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[47]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2894,7 +2949,7 @@ func (x *NewsRequest) String() string {
 func (*NewsRequest) ProtoMessage() {}
 
 func (x *NewsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[47]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2907,7 +2962,7 @@ func (x *NewsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewsRequest.ProtoReflect.Descriptor instead.
 func (*NewsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *NewsRequest) GetAccount() string {
@@ -2961,7 +3016,7 @@ type NewsLinkRequest struct {
 
 func (x *NewsLinkRequest) Reset() {
 	*x = NewsLinkRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[48]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2973,7 +3028,7 @@ func (x *NewsLinkRequest) String() string {
 func (*NewsLinkRequest) ProtoMessage() {}
 
 func (x *NewsLinkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[48]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2986,7 +3041,7 @@ func (x *NewsLinkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewsLinkRequest.ProtoReflect.Descriptor instead.
 func (*NewsLinkRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *NewsLinkRequest) GetToken() string {
@@ -3023,7 +3078,7 @@ type NewsLinkResponse struct {
 
 func (x *NewsLinkResponse) Reset() {
 	*x = NewsLinkResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[49]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3035,7 +3090,7 @@ func (x *NewsLinkResponse) String() string {
 func (*NewsLinkResponse) ProtoMessage() {}
 
 func (x *NewsLinkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[49]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3048,7 +3103,7 @@ func (x *NewsLinkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewsLinkResponse.ProtoReflect.Descriptor instead.
 func (*NewsLinkResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *NewsLinkResponse) GetKnown() bool {
@@ -3091,7 +3146,7 @@ type AskToForgetRequest struct {
 
 func (x *AskToForgetRequest) Reset() {
 	*x = AskToForgetRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[50]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3103,7 +3158,7 @@ func (x *AskToForgetRequest) String() string {
 func (*AskToForgetRequest) ProtoMessage() {}
 
 func (x *AskToForgetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[50]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3116,7 +3171,7 @@ func (x *AskToForgetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskToForgetRequest.ProtoReflect.Descriptor instead.
 func (*AskToForgetRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *AskToForgetRequest) GetAccount() string {
@@ -3186,7 +3241,7 @@ type AskToForgetResponse struct {
 
 func (x *AskToForgetResponse) Reset() {
 	*x = AskToForgetResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[51]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3198,7 +3253,7 @@ func (x *AskToForgetResponse) String() string {
 func (*AskToForgetResponse) ProtoMessage() {}
 
 func (x *AskToForgetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[51]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3211,7 +3266,7 @@ func (x *AskToForgetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskToForgetResponse.ProtoReflect.Descriptor instead.
 func (*AskToForgetResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *AskToForgetResponse) GetDueAt() *timestamppb.Timestamp {
@@ -3232,7 +3287,7 @@ type StayRequest struct {
 
 func (x *StayRequest) Reset() {
 	*x = StayRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[52]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3244,7 +3299,7 @@ func (x *StayRequest) String() string {
 func (*StayRequest) ProtoMessage() {}
 
 func (x *StayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[52]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3257,7 +3312,7 @@ func (x *StayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StayRequest.ProtoReflect.Descriptor instead.
 func (*StayRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *StayRequest) GetAccount() string {
@@ -3276,7 +3331,7 @@ type StayResponse struct {
 
 func (x *StayResponse) Reset() {
 	*x = StayResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[53]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3288,7 +3343,7 @@ func (x *StayResponse) String() string {
 func (*StayResponse) ProtoMessage() {}
 
 func (x *StayResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[53]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3301,7 +3356,7 @@ func (x *StayResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StayResponse.ProtoReflect.Descriptor instead.
 func (*StayResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{54}
 }
 
 // LeavingRequest asks for the people whose data must be deleted now. From then on the deletion cannot be cancelled,
@@ -3314,7 +3369,7 @@ type LeavingRequest struct {
 
 func (x *LeavingRequest) Reset() {
 	*x = LeavingRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[54]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3326,7 +3381,7 @@ func (x *LeavingRequest) String() string {
 func (*LeavingRequest) ProtoMessage() {}
 
 func (x *LeavingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[54]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3339,7 +3394,7 @@ func (x *LeavingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeavingRequest.ProtoReflect.Descriptor instead.
 func (*LeavingRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{55}
 }
 
 // LeavingResponse lists people whose data must be deleted now.
@@ -3353,7 +3408,7 @@ type LeavingResponse struct {
 
 func (x *LeavingResponse) Reset() {
 	*x = LeavingResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[55]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3365,7 +3420,7 @@ func (x *LeavingResponse) String() string {
 func (*LeavingResponse) ProtoMessage() {}
 
 func (x *LeavingResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[55]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3378,7 +3433,7 @@ func (x *LeavingResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeavingResponse.ProtoReflect.Descriptor instead.
 func (*LeavingResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *LeavingResponse) GetPeople() []*Leaving {
@@ -3410,7 +3465,7 @@ type Leaving struct {
 
 func (x *Leaving) Reset() {
 	*x = Leaving{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[56]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3422,7 +3477,7 @@ func (x *Leaving) String() string {
 func (*Leaving) ProtoMessage() {}
 
 func (x *Leaving) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[56]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3435,7 +3490,7 @@ func (x *Leaving) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leaving.ProtoReflect.Descriptor instead.
 func (*Leaving) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Leaving) GetId() string {
@@ -3500,7 +3555,7 @@ type UnusedRequest struct {
 
 func (x *UnusedRequest) Reset() {
 	*x = UnusedRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[57]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3512,7 +3567,7 @@ func (x *UnusedRequest) String() string {
 func (*UnusedRequest) ProtoMessage() {}
 
 func (x *UnusedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[57]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3525,7 +3580,7 @@ func (x *UnusedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedRequest.ProtoReflect.Descriptor instead.
 func (*UnusedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *UnusedRequest) GetWorkspace() string {
@@ -3570,7 +3625,7 @@ type UnusedResponse struct {
 
 func (x *UnusedResponse) Reset() {
 	*x = UnusedResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[58]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3582,7 +3637,7 @@ func (x *UnusedResponse) String() string {
 func (*UnusedResponse) ProtoMessage() {}
 
 func (x *UnusedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[58]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3595,7 +3650,7 @@ func (x *UnusedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResponse.ProtoReflect.Descriptor instead.
 func (*UnusedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *UnusedResponse) GetTold() uint32 {
@@ -3627,7 +3682,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[59]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3639,7 +3694,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[59]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3652,7 +3707,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Seat) GetWorkspace() string {
@@ -3688,7 +3743,7 @@ type ForgetRequest struct {
 
 func (x *ForgetRequest) Reset() {
 	*x = ForgetRequest{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[60]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3700,7 +3755,7 @@ func (x *ForgetRequest) String() string {
 func (*ForgetRequest) ProtoMessage() {}
 
 func (x *ForgetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[60]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3713,7 +3768,7 @@ func (x *ForgetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetRequest.ProtoReflect.Descriptor instead.
 func (*ForgetRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ForgetRequest) GetId() string {
@@ -3732,7 +3787,7 @@ type ForgetResponse struct {
 
 func (x *ForgetResponse) Reset() {
 	*x = ForgetResponse{}
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[61]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3744,7 +3799,7 @@ func (x *ForgetResponse) String() string {
 func (*ForgetResponse) ProtoMessage() {}
 
 func (x *ForgetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[61]
+	mi := &file_tavolo_people_v1_accounts_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3757,14 +3812,14 @@ func (x *ForgetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetResponse.ProtoReflect.Descriptor instead.
 func (*ForgetResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{62}
 }
 
 var File_tavolo_people_v1_accounts_proto protoreflect.FileDescriptor
 
 const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/people/v1/accounts.proto\x12\x10tavolo.people.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/account.proto\x1a\x1ctavolo/event/v1/commit.proto\";\n" +
+	"\x1ftavolo/people/v1/accounts.proto\x12\x10tavolo.people.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/account.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x1ctavolo/event/v1/commit.proto\";\n" +
 	"\x0fIdentifyRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\fR\x05token\x12\x12\n" +
 	"\x04acts\x18\x02 \x01(\bR\x04acts\"\x9b\x02\n" +
@@ -3873,7 +3928,10 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x03own\x18\x01 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x03own\x126\n" +
 	"\x06change\x18\x02 \x01(\v2\x1e.tavolo.api.v1.SetGrantRequestR\x06change\x12>\n" +
 	"\x10own_in_workspace\x18\x03 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x0eownInWorkspace\x12\x19\n" +
-	"\aaccount\x18\xd2\x06 \x01(\tR\aaccount\"G\n" +
+	"\aaccount\x18\xd2\x06 \x01(\tR\aaccount\"_\n" +
+	"\x11RenewRightRequest\x12:\n" +
+	"\arenewal\x18\x01 \x01(\v2 .tavolo.api.v1.RenewRightRequestR\arenewal\x12\x0e\n" +
+	"\x02by\x18\x02 \x01(\tR\x02by\"G\n" +
 	"\rBelongRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x1c\n" +
 	"\tworkspace\x18\x02 \x01(\tR\tworkspace\"\x10\n" +
@@ -4029,7 +4087,7 @@ func file_tavolo_people_v1_accounts_proto_rawDescGZIP() []byte {
 	return file_tavolo_people_v1_accounts_proto_rawDescData
 }
 
-var file_tavolo_people_v1_accounts_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
+var file_tavolo_people_v1_accounts_proto_msgTypes = make([]protoimpl.MessageInfo, 64)
 var file_tavolo_people_v1_accounts_proto_goTypes = []any{
 	(*IdentifyRequest)(nil),             // 0: tavolo.people.v1.IdentifyRequest
 	(*IdentifyResponse)(nil),            // 1: tavolo.people.v1.IdentifyResponse
@@ -4058,94 +4116,97 @@ var file_tavolo_people_v1_accounts_proto_goTypes = []any{
 	(*InviteRequest)(nil),               // 24: tavolo.people.v1.InviteRequest
 	(*InviteResponse)(nil),              // 25: tavolo.people.v1.InviteResponse
 	(*SetGrantRequest)(nil),             // 26: tavolo.people.v1.SetGrantRequest
-	(*BelongRequest)(nil),               // 27: tavolo.people.v1.BelongRequest
-	(*BelongResponse)(nil),              // 28: tavolo.people.v1.BelongResponse
-	(*KeepWayBackRequest)(nil),          // 29: tavolo.people.v1.KeepWayBackRequest
-	(*KeepWayBackResponse)(nil),         // 30: tavolo.people.v1.KeepWayBackResponse
-	(*ComeBackRequest)(nil),             // 31: tavolo.people.v1.ComeBackRequest
-	(*MakeIconRequest)(nil),             // 32: tavolo.people.v1.MakeIconRequest
-	(*MakeIconResponse)(nil),            // 33: tavolo.people.v1.MakeIconResponse
-	(*ComeBackResponse)(nil),            // 34: tavolo.people.v1.ComeBackResponse
-	(*AskBackRequest)(nil),              // 35: tavolo.people.v1.AskBackRequest
-	(*ReturnsRequest)(nil),              // 36: tavolo.people.v1.ReturnsRequest
-	(*ReturnsResponse)(nil),             // 37: tavolo.people.v1.ReturnsResponse
-	(*Return)(nil),                      // 38: tavolo.people.v1.Return
-	(*ConfirmRequest)(nil),              // 39: tavolo.people.v1.ConfirmRequest
-	(*ConfirmResponse)(nil),             // 40: tavolo.people.v1.ConfirmResponse
-	(*SetMergedRequest)(nil),            // 41: tavolo.people.v1.SetMergedRequest
-	(*SetMergedResponse)(nil),           // 42: tavolo.people.v1.SetMergedResponse
-	(*KnowSeatRequest)(nil),             // 43: tavolo.people.v1.KnowSeatRequest
-	(*KnowSeatResponse)(nil),            // 44: tavolo.people.v1.KnowSeatResponse
-	(*KnowRequest)(nil),                 // 45: tavolo.people.v1.KnowRequest
-	(*KnowResponse)(nil),                // 46: tavolo.people.v1.KnowResponse
-	(*NewsRequest)(nil),                 // 47: tavolo.people.v1.NewsRequest
-	(*NewsLinkRequest)(nil),             // 48: tavolo.people.v1.NewsLinkRequest
-	(*NewsLinkResponse)(nil),            // 49: tavolo.people.v1.NewsLinkResponse
-	(*AskToForgetRequest)(nil),          // 50: tavolo.people.v1.AskToForgetRequest
-	(*AskToForgetResponse)(nil),         // 51: tavolo.people.v1.AskToForgetResponse
-	(*StayRequest)(nil),                 // 52: tavolo.people.v1.StayRequest
-	(*StayResponse)(nil),                // 53: tavolo.people.v1.StayResponse
-	(*LeavingRequest)(nil),              // 54: tavolo.people.v1.LeavingRequest
-	(*LeavingResponse)(nil),             // 55: tavolo.people.v1.LeavingResponse
-	(*Leaving)(nil),                     // 56: tavolo.people.v1.Leaving
-	(*UnusedRequest)(nil),               // 57: tavolo.people.v1.UnusedRequest
-	(*UnusedResponse)(nil),              // 58: tavolo.people.v1.UnusedResponse
-	(*Seat)(nil),                        // 59: tavolo.people.v1.Seat
-	(*ForgetRequest)(nil),               // 60: tavolo.people.v1.ForgetRequest
-	(*ForgetResponse)(nil),              // 61: tavolo.people.v1.ForgetResponse
-	nil,                                 // 62: tavolo.people.v1.SetMergedRequest.MergedEntry
-	(*v1.Membership)(nil),               // 63: tavolo.api.v1.Membership
-	(*v1.MeView)(nil),                   // 64: tavolo.api.v1.MeView
-	(*v1.InvitationView)(nil),           // 65: tavolo.api.v1.InvitationView
-	(*v1.EnterRequest)(nil),             // 66: tavolo.api.v1.EnterRequest
-	(*v1.BecomeParticipantRequest)(nil), // 67: tavolo.api.v1.BecomeParticipantRequest
-	(*v1.InviteRequest)(nil),            // 68: tavolo.api.v1.InviteRequest
-	(*timestamppb.Timestamp)(nil),       // 69: google.protobuf.Timestamp
-	(v1.Grant)(0),                       // 70: tavolo.api.v1.Grant
-	(*v1.SetGrantRequest)(nil),          // 71: tavolo.api.v1.SetGrantRequest
-	(*v1.ConfirmReturnRequest)(nil),     // 72: tavolo.api.v1.ConfirmReturnRequest
-	(*v1.KnowSeatRequest)(nil),          // 73: tavolo.api.v1.KnowSeatRequest
-	(*v1.AskForNewsRequest)(nil),        // 74: tavolo.api.v1.AskForNewsRequest
-	(*v11.Actor)(nil),                   // 75: tavolo.event.v1.Actor
+	(*RenewRightRequest)(nil),           // 27: tavolo.people.v1.RenewRightRequest
+	(*BelongRequest)(nil),               // 28: tavolo.people.v1.BelongRequest
+	(*BelongResponse)(nil),              // 29: tavolo.people.v1.BelongResponse
+	(*KeepWayBackRequest)(nil),          // 30: tavolo.people.v1.KeepWayBackRequest
+	(*KeepWayBackResponse)(nil),         // 31: tavolo.people.v1.KeepWayBackResponse
+	(*ComeBackRequest)(nil),             // 32: tavolo.people.v1.ComeBackRequest
+	(*MakeIconRequest)(nil),             // 33: tavolo.people.v1.MakeIconRequest
+	(*MakeIconResponse)(nil),            // 34: tavolo.people.v1.MakeIconResponse
+	(*ComeBackResponse)(nil),            // 35: tavolo.people.v1.ComeBackResponse
+	(*AskBackRequest)(nil),              // 36: tavolo.people.v1.AskBackRequest
+	(*ReturnsRequest)(nil),              // 37: tavolo.people.v1.ReturnsRequest
+	(*ReturnsResponse)(nil),             // 38: tavolo.people.v1.ReturnsResponse
+	(*Return)(nil),                      // 39: tavolo.people.v1.Return
+	(*ConfirmRequest)(nil),              // 40: tavolo.people.v1.ConfirmRequest
+	(*ConfirmResponse)(nil),             // 41: tavolo.people.v1.ConfirmResponse
+	(*SetMergedRequest)(nil),            // 42: tavolo.people.v1.SetMergedRequest
+	(*SetMergedResponse)(nil),           // 43: tavolo.people.v1.SetMergedResponse
+	(*KnowSeatRequest)(nil),             // 44: tavolo.people.v1.KnowSeatRequest
+	(*KnowSeatResponse)(nil),            // 45: tavolo.people.v1.KnowSeatResponse
+	(*KnowRequest)(nil),                 // 46: tavolo.people.v1.KnowRequest
+	(*KnowResponse)(nil),                // 47: tavolo.people.v1.KnowResponse
+	(*NewsRequest)(nil),                 // 48: tavolo.people.v1.NewsRequest
+	(*NewsLinkRequest)(nil),             // 49: tavolo.people.v1.NewsLinkRequest
+	(*NewsLinkResponse)(nil),            // 50: tavolo.people.v1.NewsLinkResponse
+	(*AskToForgetRequest)(nil),          // 51: tavolo.people.v1.AskToForgetRequest
+	(*AskToForgetResponse)(nil),         // 52: tavolo.people.v1.AskToForgetResponse
+	(*StayRequest)(nil),                 // 53: tavolo.people.v1.StayRequest
+	(*StayResponse)(nil),                // 54: tavolo.people.v1.StayResponse
+	(*LeavingRequest)(nil),              // 55: tavolo.people.v1.LeavingRequest
+	(*LeavingResponse)(nil),             // 56: tavolo.people.v1.LeavingResponse
+	(*Leaving)(nil),                     // 57: tavolo.people.v1.Leaving
+	(*UnusedRequest)(nil),               // 58: tavolo.people.v1.UnusedRequest
+	(*UnusedResponse)(nil),              // 59: tavolo.people.v1.UnusedResponse
+	(*Seat)(nil),                        // 60: tavolo.people.v1.Seat
+	(*ForgetRequest)(nil),               // 61: tavolo.people.v1.ForgetRequest
+	(*ForgetResponse)(nil),              // 62: tavolo.people.v1.ForgetResponse
+	nil,                                 // 63: tavolo.people.v1.SetMergedRequest.MergedEntry
+	(*v1.Membership)(nil),               // 64: tavolo.api.v1.Membership
+	(*v1.MeView)(nil),                   // 65: tavolo.api.v1.MeView
+	(*v1.InvitationView)(nil),           // 66: tavolo.api.v1.InvitationView
+	(*v1.EnterRequest)(nil),             // 67: tavolo.api.v1.EnterRequest
+	(*v1.BecomeParticipantRequest)(nil), // 68: tavolo.api.v1.BecomeParticipantRequest
+	(*v1.InviteRequest)(nil),            // 69: tavolo.api.v1.InviteRequest
+	(*timestamppb.Timestamp)(nil),       // 70: google.protobuf.Timestamp
+	(v1.Grant)(0),                       // 71: tavolo.api.v1.Grant
+	(*v1.SetGrantRequest)(nil),          // 72: tavolo.api.v1.SetGrantRequest
+	(*v1.RenewRightRequest)(nil),        // 73: tavolo.api.v1.RenewRightRequest
+	(*v1.ConfirmReturnRequest)(nil),     // 74: tavolo.api.v1.ConfirmReturnRequest
+	(*v1.KnowSeatRequest)(nil),          // 75: tavolo.api.v1.KnowSeatRequest
+	(*v1.AskForNewsRequest)(nil),        // 76: tavolo.api.v1.AskForNewsRequest
+	(*v11.Actor)(nil),                   // 77: tavolo.event.v1.Actor
 }
 var file_tavolo_people_v1_accounts_proto_depIdxs = []int32{
-	63, // 0: tavolo.people.v1.IdentifyResponse.memberships:type_name -> tavolo.api.v1.Membership
-	64, // 1: tavolo.people.v1.MeResponse.me:type_name -> tavolo.api.v1.MeView
+	64, // 0: tavolo.people.v1.IdentifyResponse.memberships:type_name -> tavolo.api.v1.Membership
+	65, // 1: tavolo.people.v1.MeResponse.me:type_name -> tavolo.api.v1.MeView
 	4,  // 2: tavolo.people.v1.MeResponse.owed:type_name -> tavolo.people.v1.Owed
 	4,  // 3: tavolo.people.v1.PaidRequest.owed:type_name -> tavolo.people.v1.Owed
-	65, // 4: tavolo.people.v1.LookResponse.invitation:type_name -> tavolo.api.v1.InvitationView
+	66, // 4: tavolo.people.v1.LookResponse.invitation:type_name -> tavolo.api.v1.InvitationView
 	9,  // 5: tavolo.people.v1.EnterRequest.invitation:type_name -> tavolo.people.v1.LookRequest
-	66, // 6: tavolo.people.v1.EnterRequest.entry:type_name -> tavolo.api.v1.EnterRequest
-	67, // 7: tavolo.people.v1.BecomeRequest.seat:type_name -> tavolo.api.v1.BecomeParticipantRequest
-	68, // 8: tavolo.people.v1.InviteRequest.invitation:type_name -> tavolo.api.v1.InviteRequest
-	69, // 9: tavolo.people.v1.InviteResponse.expires_at:type_name -> google.protobuf.Timestamp
-	69, // 10: tavolo.people.v1.InviteResponse.code_expires_at:type_name -> google.protobuf.Timestamp
-	70, // 11: tavolo.people.v1.SetGrantRequest.own:type_name -> tavolo.api.v1.Grant
-	71, // 12: tavolo.people.v1.SetGrantRequest.change:type_name -> tavolo.api.v1.SetGrantRequest
-	70, // 13: tavolo.people.v1.SetGrantRequest.own_in_workspace:type_name -> tavolo.api.v1.Grant
-	63, // 14: tavolo.people.v1.ComeBackResponse.left_behind:type_name -> tavolo.api.v1.Membership
-	9,  // 15: tavolo.people.v1.AskBackRequest.invitation:type_name -> tavolo.people.v1.LookRequest
-	38, // 16: tavolo.people.v1.ReturnsResponse.returns:type_name -> tavolo.people.v1.Return
-	69, // 17: tavolo.people.v1.Return.at:type_name -> google.protobuf.Timestamp
-	70, // 18: tavolo.people.v1.Return.grant:type_name -> tavolo.api.v1.Grant
-	72, // 19: tavolo.people.v1.ConfirmRequest.said:type_name -> tavolo.api.v1.ConfirmReturnRequest
-	63, // 20: tavolo.people.v1.ConfirmResponse.left_behind:type_name -> tavolo.api.v1.Membership
-	4,  // 21: tavolo.people.v1.ConfirmResponse.owed:type_name -> tavolo.people.v1.Owed
-	62, // 22: tavolo.people.v1.SetMergedRequest.merged:type_name -> tavolo.people.v1.SetMergedRequest.MergedEntry
-	73, // 23: tavolo.people.v1.KnowSeatRequest.seat:type_name -> tavolo.api.v1.KnowSeatRequest
-	74, // 24: tavolo.people.v1.NewsRequest.ask:type_name -> tavolo.api.v1.AskForNewsRequest
-	75, // 25: tavolo.people.v1.AskToForgetRequest.actor:type_name -> tavolo.event.v1.Actor
-	69, // 26: tavolo.people.v1.AskToForgetResponse.due_at:type_name -> google.protobuf.Timestamp
-	56, // 27: tavolo.people.v1.LeavingResponse.people:type_name -> tavolo.people.v1.Leaving
-	59, // 28: tavolo.people.v1.Leaving.seats:type_name -> tavolo.people.v1.Seat
-	75, // 29: tavolo.people.v1.Leaving.actor:type_name -> tavolo.event.v1.Actor
-	59, // 30: tavolo.people.v1.UnusedRequest.seats:type_name -> tavolo.people.v1.Seat
-	69, // 31: tavolo.people.v1.UnusedRequest.since:type_name -> google.protobuf.Timestamp
-	32, // [32:32] is the sub-list for method output_type
-	32, // [32:32] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	67, // 6: tavolo.people.v1.EnterRequest.entry:type_name -> tavolo.api.v1.EnterRequest
+	68, // 7: tavolo.people.v1.BecomeRequest.seat:type_name -> tavolo.api.v1.BecomeParticipantRequest
+	69, // 8: tavolo.people.v1.InviteRequest.invitation:type_name -> tavolo.api.v1.InviteRequest
+	70, // 9: tavolo.people.v1.InviteResponse.expires_at:type_name -> google.protobuf.Timestamp
+	70, // 10: tavolo.people.v1.InviteResponse.code_expires_at:type_name -> google.protobuf.Timestamp
+	71, // 11: tavolo.people.v1.SetGrantRequest.own:type_name -> tavolo.api.v1.Grant
+	72, // 12: tavolo.people.v1.SetGrantRequest.change:type_name -> tavolo.api.v1.SetGrantRequest
+	71, // 13: tavolo.people.v1.SetGrantRequest.own_in_workspace:type_name -> tavolo.api.v1.Grant
+	73, // 14: tavolo.people.v1.RenewRightRequest.renewal:type_name -> tavolo.api.v1.RenewRightRequest
+	64, // 15: tavolo.people.v1.ComeBackResponse.left_behind:type_name -> tavolo.api.v1.Membership
+	9,  // 16: tavolo.people.v1.AskBackRequest.invitation:type_name -> tavolo.people.v1.LookRequest
+	39, // 17: tavolo.people.v1.ReturnsResponse.returns:type_name -> tavolo.people.v1.Return
+	70, // 18: tavolo.people.v1.Return.at:type_name -> google.protobuf.Timestamp
+	71, // 19: tavolo.people.v1.Return.grant:type_name -> tavolo.api.v1.Grant
+	74, // 20: tavolo.people.v1.ConfirmRequest.said:type_name -> tavolo.api.v1.ConfirmReturnRequest
+	64, // 21: tavolo.people.v1.ConfirmResponse.left_behind:type_name -> tavolo.api.v1.Membership
+	4,  // 22: tavolo.people.v1.ConfirmResponse.owed:type_name -> tavolo.people.v1.Owed
+	63, // 23: tavolo.people.v1.SetMergedRequest.merged:type_name -> tavolo.people.v1.SetMergedRequest.MergedEntry
+	75, // 24: tavolo.people.v1.KnowSeatRequest.seat:type_name -> tavolo.api.v1.KnowSeatRequest
+	76, // 25: tavolo.people.v1.NewsRequest.ask:type_name -> tavolo.api.v1.AskForNewsRequest
+	77, // 26: tavolo.people.v1.AskToForgetRequest.actor:type_name -> tavolo.event.v1.Actor
+	70, // 27: tavolo.people.v1.AskToForgetResponse.due_at:type_name -> google.protobuf.Timestamp
+	57, // 28: tavolo.people.v1.LeavingResponse.people:type_name -> tavolo.people.v1.Leaving
+	60, // 29: tavolo.people.v1.Leaving.seats:type_name -> tavolo.people.v1.Seat
+	77, // 30: tavolo.people.v1.Leaving.actor:type_name -> tavolo.event.v1.Actor
+	60, // 31: tavolo.people.v1.UnusedRequest.seats:type_name -> tavolo.people.v1.Seat
+	70, // 32: tavolo.people.v1.UnusedRequest.since:type_name -> google.protobuf.Timestamp
+	33, // [33:33] is the sub-list for method output_type
+	33, // [33:33] is the sub-list for method input_type
+	33, // [33:33] is the sub-list for extension type_name
+	33, // [33:33] is the sub-list for extension extendee
+	0,  // [0:33] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_people_v1_accounts_proto_init() }
@@ -4159,7 +4220,7 @@ func file_tavolo_people_v1_accounts_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_people_v1_accounts_proto_rawDesc), len(file_tavolo_people_v1_accounts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   63,
+			NumMessages:   64,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -39,12 +39,13 @@ END;
 
 -- The rights that were given in a person's name while her devices asked about a new one.
 CREATE TABLE IF NOT EXISTS questioned_right (
-	giver      TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
-	mark       TEXT NOT NULL,      -- as question.mark
-	account    TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
-	workspace  TEXT NOT NULL,
-	initiative TEXT NOT NULL,
-	former_may INTEGER             -- NULL: there was no membership
+	giver       TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	mark        TEXT NOT NULL,     -- as question.mark
+	account     TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	workspace   TEXT NOT NULL,
+	initiative  TEXT NOT NULL,
+	former_may  INTEGER,           -- NULL: there was no membership
+	former_ends INTEGER NOT NULL   -- as right_term.ends
 ) STRICT;
 
 CREATE TRIGGER IF NOT EXISTS settle_rights AFTER DELETE ON question BEGIN

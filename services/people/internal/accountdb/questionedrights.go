@@ -19,65 +19,85 @@ type Giver struct {
 	Mark string
 }
 
-// NoteRightGiven must be called before a membership gets a higher grant. It ignores a seat in a group, which is part of
-// the record.
+// GiverNow returns an account that acts at this moment.
+func GiverNow(account string) Giver { return Giver{Account: account, Mark: NewID()} }
+
+// questionedGivers is an SQL source with the people in whose name the account ?1 gives a right in the workspace ?4 and
+// the initiative ?5, if their devices ask about a new one. ?2 is the mark of the act.
+const questionedGivers = `(SELECT account AS giver, ?2 AS mark FROM question WHERE account = ?1
+	UNION SELECT giver, mark FROM questioned_right
+	WHERE account = ?1 AND workspace = ?4 AND initiative IN ('', ?5) AND mark < ?2)`
+
+// NoteRightGiven must be called before a membership gets a grant or a last day. It ignores a new seat in a group, which is
+// part of the record. A right that another person gives again is no longer in question.
 func (c Conn) NoteRightGiven(by Giver, before Membership, grant apiv1.Grant) error {
-	if grant <= before.Grant || before.Initiative != "" && grant == apiv1.Grant_GRANT_TAKE_PART {
+	isSeat := before.Initiative != "" && grant == apiv1.Grant_GRANT_TAKE_PART && !before.Blocked()
+	if grant < before.Grant || isSeat {
 		return nil
 	}
 
-	formerGrant := sql.Null[apiv1.Grant]{V: before.Grant, Valid: before.Exists}
-	return c.Exec(`INSERT INTO questioned_right (giver, mark, account, workspace, initiative, former_may)
-		SELECT giver, mark, ?3, ?4, ?5, ?6 FROM (
-			SELECT account AS giver, ?2 AS mark FROM question WHERE account = ?1
-			UNION
-			SELECT giver, mark FROM questioned_right
-			WHERE account = ?1 AND workspace = ?4 AND initiative IN ('', ?5) AND mark < ?2)`,
-		by.Account, by.Mark, before.Account, before.Workspace, before.Initiative, formerGrant)
-}
-
-// TakeRightsBack undoes what was given in a person's name after a mark, and returns the accounts that it lowered. It
-// takes only what she could withdraw herself, so that the old phone of a former facilitator cannot depose her successor.
-func (tx *Tx) TakeRightsBack(giver, after string) (lowered []string, err error) {
-	type right struct {
-		member      Membership
-		formerGrant sql.Null[apiv1.Grant]
+	const ofRight = `account = ?3 AND workspace = ?4 AND initiative = ?5`
+	args := []any{by.Account, by.Mark, before.Account, before.Workspace, before.Initiative}
+	err := c.Exec(`DELETE FROM questioned_right WHERE `+ofRight+` AND giver NOT IN (SELECT giver FROM `+questionedGivers+`)`,
+		args...)
+	if err != nil {
+		return err
 	}
 
-	// The earliest row of a right comes last, so that it decides.
-	query := tx.Query(`SELECT account, workspace, initiative, former_may
-		FROM questioned_right AS given JOIN membership USING (account, workspace, initiative)
+	return c.Exec(`INSERT INTO questioned_right (giver, mark, account, workspace, initiative, former_may, former_ends)
+		SELECT giver, mark, ?3, ?4, ?5, (SELECT may FROM membership WHERE `+ofRight+`),
+			coalesce((SELECT ends FROM right_term WHERE `+ofRight+`), 0)
+		FROM `+questionedGivers, args...)
+}
+
+// formerRight is what an account had before a right in question.
+type formerRight struct {
+	account, workspace, initiative string
+	grant                          sql.Null[apiv1.Grant]
+	expiresAt                      int64
+}
+
+// TakeRightsBack undoes what was given in a person's name after a mark, and returns the accounts that had got it. It
+// takes only what she could withdraw herself, so that the old phone of a former facilitator cannot depose her successor.
+func (tx *Tx) TakeRightsBack(giver, after string) (accounts []string, err error) {
+	// Of several rows of one right, min selects the earliest.
+	query := tx.Query(`SELECT account, workspace, initiative, former_may, former_ends, min(given.rowid)
+		FROM questioned_right AS given LEFT JOIN membership USING (account, workspace, initiative)
 		WHERE giver = ?1 AND mark > ?2 AND account <> ?1
-			AND `+HoldsGrant("?1", "given.workspace", "given.initiative", "max(membership.may, ?3)")+`
-		ORDER BY given.rowid DESC`, giver, after, apiv1.Grant_GRANT_FACILITATE)
-	rights, err := sqlq.Values(query, func(row *sql.Rows, r *right) error {
-		return row.Scan(&r.member.Account, &r.member.Workspace, &r.member.Initiative, &r.formerGrant)
+			AND `+HoldsGrant("?1", "given.workspace", "given.initiative", "max(coalesce(membership.may, 0), ?3)")+`
+		GROUP BY account, workspace, initiative`, giver, after, apiv1.Grant_GRANT_FACILITATE)
+	rights, err := sqlq.Values(query, func(row *sql.Rows, r *formerRight) error {
+		return row.Scan(&r.account, &r.workspace, &r.initiative, &r.grant, &r.expiresAt, new(int64))
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	for _, r := range rights {
-		if err := errors.Join(tx.lowerGrant(r.member, r.formerGrant), tx.AnnounceAccount(r.member.Account)); err != nil {
+	for _, former := range rights {
+		if err := errors.Join(tx.returnTo(former), tx.AnnounceAccount(former.account)); err != nil {
 			return nil, err
 		}
-		lowered = append(lowered, r.member.Account)
+		accounts = append(accounts, former.account)
 	}
-	return lowered, tx.Exec(`DELETE FROM questioned_right WHERE giver = ? AND mark > ?`, giver, after)
+	return accounts, tx.Exec(`DELETE FROM questioned_right WHERE giver = ? AND mark > ?`, giver, after)
 }
 
-// lowerGrant never raises a grant. Without a former one, the account keeps only its seat.
-func (c Conn) lowerGrant(place Membership, former sql.Null[apiv1.Grant]) error {
-	member, err := c.Membership(place.Account, place.Workspace, place.Initiative)
+// returnTo never raises a grant. Without a former one, the account keeps only its seat.
+func (c Conn) returnTo(former formerRight) error {
+	member, err := c.Membership(former.account, former.workspace, former.initiative)
 	switch {
 	case err != nil || !member.Exists || member.Blocked():
 		return err
-	case former.Valid:
-		member.Grant = min(member.Grant, former.V)
+	case former.grant.Valid:
+		member.Grant = min(member.Grant, former.grant.V)
 	case member.Participant != "":
 		member.Grant = apiv1.Grant_GRANT_TAKE_PART
 	default:
 		return c.DeleteMembership(member)
 	}
-	return c.SaveMembership(member)
+
+	if err := c.SaveMembership(member); err != nil || member.Initiative != "" { // only a workspace's rights expire
+		return err
+	}
+	return c.SetGrantExpiry(member, former.expiresAt)
 }

@@ -293,7 +293,7 @@ func (e *acceptInvitationRequest) raiseGrant(member accountdb.Membership) error 
 	}
 	giver := accountdb.Giver{Account: inviter, Mark: e.invitation.id}
 	if e.admittedBy != "" {
-		giver = accountdb.Giver{Account: e.admittedBy, Mark: accountdb.NewID()}
+		giver = accountdb.GiverNow(e.admittedBy)
 	}
 	if err := e.tx.NoteRightGiven(giver, member, e.invitation.grant); err != nil {
 		return err

@@ -177,7 +177,7 @@ func removeFromWorkspace(tx *accountdb.Tx, account, workspace string) error {
 		return nil
 	}
 
-	for _, table := range []string{"membership", "right_term", "former_lead", "ended_evaluation"} {
+	for _, table := range []string{"membership", "right_term", "former_lead", "ended_evaluation", "questioned_right"} {
 		err := tx.Exec(`DELETE FROM `+table+` WHERE account = ? AND ? IN ('', workspace)`, account, workspace)
 		if err != nil {
 			return err

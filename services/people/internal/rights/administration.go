@@ -190,6 +190,9 @@ func (o offer) give(tx *accountdb.Tx) (apiv1.Grant, error) {
 		return grant, err
 	}
 
+	if err := tx.NoteRightGiven(accountdb.GiverNow(o.giver), right, grant); err != nil {
+		return 0, err
+	}
 	right.Grant = grant
 	return grant, errors.Join(tx.SaveMembership(right), tx.SetGrantExpiry(right, ends), tx.SetGiver(right, o.giver))
 }

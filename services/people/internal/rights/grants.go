@@ -130,7 +130,7 @@ func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
 		}
 	}
 
-	if err := tx.NoteRightGiven(accountdb.Giver{Account: req.Account, Mark: accountdb.NewID()}, member, change.Grant); err != nil {
+	if err := tx.NoteRightGiven(accountdb.GiverNow(req.Account), member, change.Grant); err != nil {
 		return err
 	}
 	if err := saveGrant(tx, member, change.Grant); err != nil {

@@ -97,7 +97,7 @@ func (h handover) promote(account string, grant apiv1.Grant) error {
 	if err != nil {
 		return err
 	}
-	if err := h.tx.NoteRightGiven(accountdb.Giver{Account: h.Giver, Mark: accountdb.NewID()}, member, grant); err != nil {
+	if err := h.tx.NoteRightGiven(accountdb.GiverNow(h.Giver), member, grant); err != nil {
 		return err
 	}
 	if err := saveGrant(h.tx, member, max(member.Grant, grant)); err != nil {

@@ -93,8 +93,8 @@ func TestInvitationsAndGrantsEndWithTheirMakersRight(t *testing.T) {
 		"administrator withdrawn": {true, withdraw("")},
 		"administrator erased":    {true, erase},
 		"administrator expired": {true, func(s *Server, giver, _ Person) {
-			Must(s, peoplecall.RenewRight,
-				&apiv1.RenewRightRequest{Workspace: "dsm", Account: giver.Account, EndsAt: timestamppb.New(s.Now().Add(Day))})
+			renewal := &apiv1.RenewRightRequest{Workspace: "dsm", Account: giver.Account, EndsAt: timestamppb.New(s.Now().Add(Day))}
+			Must(s, peoplecall.RenewRight, &peoplev1.RenewRightRequest{Renewal: renewal})
 			s.AdvanceClock(2 * Day)
 			Must(s, peoplecall.ListRights, &apiv1.ListRightsRequest{Workspace: "dsm"})
 		}},

@@ -150,9 +150,10 @@ func (r elevatedPermissions) revoke(
 //   - account/person-unknown if the person has no such permission;
 //   - account/last-administrator if the person administers the whole installation.
 func (r elevatedPermissions) renew(
-	ctx context.Context, req *apiv1.RenewRightRequest,
+	ctx context.Context, request *peoplev1.RenewRightRequest,
 ) (*apiv1.ListRightsResponse, error) {
-	expiresAt, err := valid.CheckGrantExpiry(req.EndsAt, r.db.Now())
+	req := request.GetRenewal()
+	expiresAt, err := valid.CheckGrantExpiry(req.GetEndsAt(), r.db.Now())
 	if err != nil || expiresAt == 0 {
 		return nil, decider.Refuse("account/last-day")
 	}
@@ -166,6 +167,9 @@ func (r elevatedPermissions) renew(
 			return decider.Refuse("account/person-unknown")
 		}
 
+		if err := tx.NoteRightGiven(accountdb.GiverNow(request.By), member, member.Grant); err != nil {
+			return err
+		}
 		if err := tx.SetGrantExpiry(member, expiresAt); err != nil {
 			return err
 		}

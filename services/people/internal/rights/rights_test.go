@@ -138,7 +138,7 @@ func TestRightsEndAndAreWithdrawn(t *testing.T) {
 
 	newEnd := timestamppb.New(StartTime.Add(40 * Day))
 	renew := &apiv1.RenewRightRequest{Workspace: "dsm", Account: rita.Account, EndsAt: newEnd}
-	wantRights(t, "after a renewal", Must(s, peoplecall.RenewRight, renew),
+	wantRights(t, "after a renewal", Must(s, peoplecall.RenewRight, &peoplev1.RenewRightRequest{Renewal: renew}),
 		"Giulia", "Ada", "Bruno +10", "Rita 2026-03-05 +40", "Elena orari")
 
 	s.DiscardAnnouncements()

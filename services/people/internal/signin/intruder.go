@@ -118,11 +118,16 @@ func (i intrusion) endAccessOfOthers() error {
 		return err
 	}
 
-	lowered, err := i.tx.TakeRightsBack(i.account, i.mark)
+	// It is not stored when the administration was offered, and offering it again takes a moment.
+	if err := i.tx.Exec(`DELETE FROM handover WHERE giver = ?`, i.account); err != nil {
+		return err
+	}
+
+	receivers, err := i.tx.TakeRightsBack(i.account, i.mark)
 	if err != nil {
 		return err
 	}
-	for _, giver := range append(lowered, i.account) {
+	for _, giver := range append(receivers, i.account) {
 		if err := i.endAdmissionsBy(giver); err != nil {
 			return err
 		}
@@ -131,18 +136,20 @@ func (i intrusion) endAccessOfOthers() error {
 }
 
 // endAdmissionsBy ends the cards and confirmations that an account gave since the intruder came, with all that descends
-// from them. Of another account than hers, it spares those in groups that the account still leads.
+// from them alone. Of another account than hers, it spares those in groups that the account still leads.
 func (i intrusion) endAdmissionsBy(giver string) error {
 	var held struct {
 		account string
 		holder  accountdb.Holder
 	}
-	// A card comes before its devices, so that they learn that it has ended.
+	// A card comes last, because its end would sign its devices out as if it had been replaced.
 	query := i.tx.Query(`SELECT DISTINCT admitted.account, holder
 		FROM admitted JOIN admission ON id = admitted.admission JOIN admission_place AS place ON place.admission = id
 		WHERE admitted_by = ?1 AND admission.created >= ?2
 			AND (?1 = ?3 OR NOT `+accountdb.HoldsGrant("?1", "place.workspace", "place.initiative", "?4")+`)
-		ORDER BY holder <> ?5`, giver, i.since, i.account, apiv1.Grant_GRANT_FACILITATE, string(accountdb.HolderCard))
+			AND NOT EXISTS (SELECT 1 FROM admitted AS other JOIN admission AS earlier ON earlier.id = other.admission
+				WHERE other.account = admitted.account AND other.holder = admitted.holder AND earlier.created < ?2)
+		ORDER BY holder = ?5`, giver, i.since, i.account, apiv1.Grant_GRANT_FACILITATE, string(accountdb.HolderCard))
 	all, err := sqlq.Select(query, &held, &held.account, &held.holder)
 	if err != nil {
 		return err
@@ -158,7 +165,7 @@ func (i intrusion) endAdmissionsBy(giver string) error {
 
 func (i intrusion) endHolder(account string, holder accountdb.Holder) error {
 	if device, isDevice := holder.Device(); isDevice {
-		return i.signOut(account, device)
+		return i.signOut(account, device, apiv1.SignedOut_SIGNED_OUT_ADMISSION)
 	}
 	if channel, isChannel := holder.Channel(); isChannel {
 		return i.tx.Exec(`DELETE FROM way WHERE id = ?`, channel)
@@ -216,20 +223,19 @@ func (i intrusion) signOutSuspects() error {
 	}
 
 	for _, device := range devices {
-		// The device may have left already, and kept questions of its own.
-		if err := i.tx.Exec(`DELETE FROM question WHERE account = ? AND ? IN (device, asker)`, i.account, device); err != nil {
-			return err
-		}
-		if err := i.signOut(i.account, device); err != nil {
+		if err := i.signOut(i.account, device, apiv1.SignedOut_SIGNED_OUT_ELSEWHERE); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (i intrusion) signOut(account, device string) error {
-	err := i.tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_ELSEWHERE,
-		`id IN (SELECT device FROM device_person WHERE device = ? AND account = ?)`, device, account)
+func (i intrusion) signOut(account, device string, why apiv1.SignedOut) error {
+	// The device may have left already, and kept questions of its own.
+	if err := i.tx.Exec(`DELETE FROM question WHERE account = ? AND ? IN (device, asker)`, account, device); err != nil {
+		return err
+	}
+	err := i.tx.NoteSignOut(why, `id IN (SELECT device FROM device_person WHERE device = ? AND account = ?)`, device, account)
 	if err != nil {
 		return err
 	}

@@ -276,6 +276,54 @@ func TestExpellingTakesBackTheRightsThatHeGave(t *testing.T) {
 	})
 }
 
+func TestExpellingSparesARightThatAnotherGaveAgain(t *testing.T) {
+	s, elena, intruder, dina := startWithFacilitatorsIntruder(t)
+	promote(s, intruder, dina)
+	promote(s, s.Identify("Giulia"), dina)
+
+	NoError(t, expel(s, elena, intruder.Device))
+	wantGrants(s, map[string]apiv1.Grant{"Dina": Facilitate})
+}
+
+func TestExpellingBlocksAgainWhomHeLetBack(t *testing.T) {
+	t.Parallel()
+	s, elena, dina := StartWithGroup(t)
+	setGrant(s, dina, apiv1.Grant_GRANT_UNSPECIFIED)
+	NoError(t, setWords(s, elena, "six words"))
+	intruder := OK(useWords(s, "six words", "", "intruder"))(t).Device
+	Must(s, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
+		Account: elena.Account, Own: Facilitate,
+		Change: &apiv1.SetGrantRequest{Workspace: "dsm", Initiative: "orari", Account: dina.Account, Grant: TakePart},
+	})
+
+	NoError(t, expel(s, elena, intruder))
+	wantGrants(s, map[string]apiv1.Grant{"Dina": apiv1.Grant_GRANT_UNSPECIFIED})
+}
+
+func TestExpellingEndsHisOfferAndHisRenewal(t *testing.T) {
+	t.Parallel()
+	s, elena, _ := StartWithGroup(t)
+	s.Invite("to evaluate", apiv1.Grant_GRANT_READ, "", 1)
+	giulia, vera := s.Identify("Giulia"), s.Join("to evaluate", "Vera")
+	renew := func(by string, days time.Duration) {
+		Must(s, peoplecall.RenewRight, &peoplev1.RenewRightRequest{By: by, Renewal: &apiv1.RenewRightRequest{
+			Workspace: "dsm", Account: vera.Account, EndsAt: timestamppb.New(s.Now().Add(days * Day)),
+		}})
+	}
+	renew("", 10)
+	lastDay := s.Identify("Vera").Memberships[0].EndsAt
+
+	NoError(t, setWords(s, giulia, "six words"))
+	OK(useWords(s, "six words", "", "intruder"))(t)
+	intruder := s.Identify("intruder")
+	renew(intruder.Account, 300)
+	NoError(t, handOver(s, intruder, Pseudonym(elena)))
+
+	NoError(t, expel(s, giulia, intruder.Device))
+	WantCode(t, answerHandover(s, elena, giulia, true), "account/handover-unknown")
+	WantEqual(t, "the evaluator's last day", s.Identify("Vera").Memberships[0].EndsAt, lastDay)
+}
+
 func TestExpellingEndsTheDevicesThatHeLetIn(t *testing.T) {
 	s, elena, intruder, dina := startWithFacilitatorsIntruder(t)
 	asDina := letIn(s, intruder, dina, "let in")

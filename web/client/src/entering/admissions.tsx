@@ -5,6 +5,7 @@ import { me, signedIn } from "../me";
 import { announce } from "../parts/announce";
 import { Button, Notice, Refused, useSending } from "../parts/form";
 import { A } from "../parts/screen";
+import { leadingRights } from "../rights";
 import { address, go, route } from "../route";
 import { own } from "../typed";
 import { day, dayAndTime, t } from "../words";
@@ -100,6 +101,7 @@ function NewDevice({ device, admission }: { device: DeviceJson; admission: Admis
         <strong>{t("web/device-new", { when, kind: kind(device.kind).toLowerCase() })}</strong>{" "}
         {admission ? whoAdmitted(admission) : `${came(device)}.`}{" "}
         {t(signedIn() ? "web/device-new-reads" : "web/device-new-ousted")}
+        {leadingRights(me.value ?? {}).length > 0 && ` ${t("web/device-new-gave")}`}
       </p>
       <div class="acts">
         <Button busy={sending.busy} onClick={yes}>

@@ -11,6 +11,7 @@ const reasons: Record<string, Key> = {
   SIGNED_OUT_SHARED: "web/out-shared",
   SIGNED_OUT_ELSEWHERE: "web/out-elsewhere",
   SIGNED_OUT_CARD: "web/out-card",
+  SIGNED_OUT_ADMISSION: "web/out-admission",
   SIGNED_OUT_UNKNOWN: "web/out-unknown",
 };
 

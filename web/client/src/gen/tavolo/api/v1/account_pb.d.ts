@@ -1885,7 +1885,7 @@ export declare type ForgetPersonResponseJson = {
  *
  * @generated from enum tavolo.api.v1.SignedOut
  */
-export declare type SignedOutJson = "SIGNED_OUT_UNSPECIFIED" | "SIGNED_OUT_UNUSED" | "SIGNED_OUT_SHARED" | "SIGNED_OUT_ELSEWHERE" | "SIGNED_OUT_CARD" | "SIGNED_OUT_UNKNOWN";
+export declare type SignedOutJson = "SIGNED_OUT_UNSPECIFIED" | "SIGNED_OUT_UNUSED" | "SIGNED_OUT_SHARED" | "SIGNED_OUT_ELSEWHERE" | "SIGNED_OUT_CARD" | "SIGNED_OUT_UNKNOWN" | "SIGNED_OUT_ADMISSION";
 
 /**
  * Returned is how a person recovered their account on a new device.
