@@ -79,8 +79,8 @@ type erasurePlan struct {
 
 	// encryptedReason says who requested the erasure and why. It is nil if the person requested their own erasure.
 	encryptedReason []byte
-	// due is when the erasure may begin, in Unix seconds.
-	due int64
+	// askedAt is when the erasure was requested, and due when it may begin, in Unix seconds.
+	askedAt, due int64
 	// begun is set once the erasure has started and can no longer be cancelled.
 	begun bool
 	// repeated is set if the erasure was completed before. It runs again because a restored backup may have brought the
@@ -93,11 +93,19 @@ type erasurePlan struct {
 const erasureColumns = `id, account, workspace, initiative, participant, why, due, begun, again`
 
 func readScheduledErasures(conn accountdb.Conn, where string, args ...any) ([]erasurePlan, error) {
-	query := conn.Query(`SELECT `+erasureColumns+` FROM leaving WHERE `+where+` ORDER BY id`, args...)
+	query := conn.Query(`SELECT `+erasureColumns+`, asked FROM leaving WHERE `+where+` ORDER BY id`, args...)
 	return sqlq.Values(query, func(row *sql.Rows, p *erasurePlan) error {
 		return row.Scan(&p.id, &p.account, &p.workspace, &p.initiative, &p.participant,
-			&p.encryptedReason, &p.due, &p.begun, &p.repeated)
+			&p.encryptedReason, &p.due, &p.begun, &p.repeated, &p.askedAt)
 	})
+}
+
+func planForParticipant(conn accountdb.Conn, workspace, initiative, participant string) (erasurePlan, error) {
+	account, err := conn.ParticipantAccount(workspace, initiative, participant)
+	if account != "" {
+		return erasurePlan{account: account, workspace: workspace}, nil
+	}
+	return erasurePlan{workspace: workspace, initiative: initiative, participant: participant}, err
 }
 
 // insert schedules an erasure, and notifies the gateways so that the person's devices show it at once.
@@ -124,7 +132,7 @@ func (e *Eraser) insert(tx *accountdb.Tx, plan erasurePlan, reason *peoplev1.Lea
 		return err
 	}
 
-	return tx.AnnounceAccount(plan.account)
+	return plan.announce(tx)
 }
 
 // decryptReason returns "" if the person requested their own erasure, or if decryption fails.

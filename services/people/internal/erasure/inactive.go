@@ -72,10 +72,7 @@ func (e *Eraser) cancelForActive(tx *accountdb.Tx, plans []erasurePlan, inactive
 			continue
 		}
 
-		if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, plan.id); err != nil {
-			return err
-		}
-		if err := tx.AnnounceAccount(plan.account); err != nil {
+		if err := plan.cancel(tx); err != nil {
 			return err
 		}
 	}
@@ -127,12 +124,12 @@ func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]era
 //   - they are a participant who is not in nonContributors, in any initiative;
 //   - they are an administrator, because without administrators no one could grant access.
 func (p erasurePlan) isPersonActive(tx *accountdb.Tx, nonContributors map[string]bool, since time.Time) (bool, error) {
-	accounts, participants, err := p.accountsAndParticipants(tx.Conn)
+	found, err := p.findPerson(tx.Conn, anyMerge) // a lost phone can never confirm its merge
 	if err != nil {
 		return false, err
 	}
 
-	for _, account := range accounts {
+	for _, account := range found.accounts {
 		// Look for any of: a new account or the installation's administrator; a new membership or a workspace
 		// administrator ("may" is the permission level); recent use of a deleted device (table "used") or a current
 		// one.
@@ -148,7 +145,7 @@ func (p erasurePlan) isPersonActive(tx *accountdb.Tx, nonContributors map[string
 		}
 	}
 
-	return slices.ContainsFunc(participants, func(participant *peoplev1.Seat) bool {
+	return slices.ContainsFunc(found.seats, func(participant *peoplev1.Seat) bool {
 		return !nonContributors[participantKey(participant.Initiative, participant.Participant)]
 	}), nil
 }

@@ -1,8 +1,8 @@
 package erasure
 
 import (
-	"cmp"
 	"database/sql"
+	"fmt"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -12,102 +12,151 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// A person who joined a group twice has two seats, and each may have an account. Once the merge is confirmed, an erasure
-// covers them all, whichever of them it names.
+// A person who joined a group twice has two seats, and each may have an account. A plan names only one of them, and the
+// others are looked up when it is due, so that a split spares the person who was merged by mistake.
 
-// heldSeat is a seat with its account, which is empty if it has none.
-type heldSeat struct {
-	*peoplev1.Seat
-	account string
-}
+// mergeCondition is an SQL condition on the table "merged".
+type mergeCondition string
 
-// seatsOfPerson returns a seat and those that confirmed merges join with it, the first seat first.
-func seatsOfPerson(conn accountdb.Conn, seat *peoplev1.Seat) ([]heldSeat, error) {
-	query := conn.Query(`WITH confirmed AS (SELECT participant, first FROM merged WHERE known AND workspace = ?1 AND initiative = ?2),
-			person AS (SELECT coalesce((SELECT first FROM confirmed WHERE participant = ?3), ?3) AS first),
-			seat AS (SELECT first AS participant, first FROM person UNION SELECT participant, first FROM confirmed JOIN person USING (first))
-		SELECT seat.participant, coalesce(account, '') FROM seat
-		LEFT JOIN membership ON workspace = ?1 AND initiative = ?2 AND membership.participant = seat.participant
-		ORDER BY seat.participant <> first, seat.participant`, seat.Workspace, seat.Initiative, seat.Participant)
+const anyMerge, noMerge mergeCondition = "TRUE", "FALSE"
 
-	return sqlq.Values(query, func(row *sql.Rows, held *heldSeat) error {
-		held.Seat = &peoplev1.Seat{Workspace: seat.Workspace, Initiative: seat.Initiative}
-		return row.Scan(&held.Participant, &held.account)
-	})
-}
-
-// planForParticipant prefers an account, so that the person learns of the erasure and can cancel it.
-func planForParticipant(conn accountdb.Conn, workspace, initiative, participant string) (erasurePlan, error) {
-	account, err := conn.ParticipantAccount(workspace, initiative, participant)
-	if err != nil {
-		return erasurePlan{}, err
+// followedMerges are the confirmed ones. If no account held the first seat, no one had to confirm, so such a merge must
+// be older than the request: its person then has the whole week to object. A repetition follows none, because the list
+// names every seat that was erased.
+func (p erasurePlan) followedMerges() mergeCondition {
+	if p.repeated {
+		return noMerge
 	}
-	seats, err := seatsOfPerson(conn, &peoplev1.Seat{Workspace: workspace, Initiative: initiative, Participant: participant})
+	return mergeCondition(fmt.Sprintf(`known AND (created <= %d OR EXISTS (SELECT 1 FROM membership AS holder
+		WHERE holder.workspace = ?1 AND holder.initiative = ?2 AND holder.participant = first))`, p.askedAt))
+}
+
+// person has the accounts and seats that merges join.
+type person struct {
+	accounts []string
+	seats    []*peoplev1.Seat
+}
+
+func (p *person) hasSeat(seat *peoplev1.Seat) bool {
+	return slices.ContainsFunc(p.seats, func(own *peoplev1.Seat) bool { return proto.Equal(own, seat) })
+}
+
+func (p *person) addAccount(conn accountdb.Conn, account string, merges mergeCondition) error {
+	if account == "" || slices.Contains(p.accounts, account) {
+		return nil
+	}
+	p.accounts = append(p.accounts, account)
+
+	query := conn.Query(`SELECT workspace, initiative, participant FROM membership
+		WHERE account = ? AND participant <> '' ORDER BY workspace, initiative`, account)
+	seats, err := sqlq.Messages(query, func(row *sql.Rows, seat *peoplev1.Seat) error {
+		return row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant)
+	})
 	if err != nil {
-		return erasurePlan{}, err
+		return err
 	}
 
 	for _, seat := range seats {
-		account = cmp.Or(account, seat.account)
+		if err := p.addSeat(conn, seat, merges); err != nil {
+			return err
+		}
 	}
-	if account != "" {
-		return erasurePlan{account: account, workspace: workspace}, nil
+	return nil
+}
+
+func (p *person) addSeat(conn accountdb.Conn, seat *peoplev1.Seat, merges mergeCondition) error {
+	if p.hasSeat(seat) {
+		return nil
 	}
-	return erasurePlan{workspace: workspace, initiative: initiative, participant: seats[0].Participant}, nil
+	p.seats = append(p.seats, seat)
+
+	others, err := conn.Query(`SELECT iif(participant = ?3, first, participant) FROM merged
+		WHERE workspace = ?1 AND initiative = ?2 AND ?3 IN (participant, first) AND `+string(merges)+` ORDER BY 1`,
+		seat.Workspace, seat.Initiative, seat.Participant).Strings()
+	if err != nil {
+		return err
+	}
+
+	for _, other := range others {
+		account, err := conn.ParticipantAccount(seat.Workspace, seat.Initiative, other)
+		if err != nil {
+			return err
+		}
+		otherSeat := &peoplev1.Seat{Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: other}
+		if err := p.addSeat(conn, otherSeat, merges); err != nil {
+			return err
+		}
+		if err := p.addAccount(conn, account, merges); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p erasurePlan) seat() *peoplev1.Seat {
+	return &peoplev1.Seat{Workspace: p.workspace, Initiative: p.initiative, Participant: p.participant}
+}
+
+// findPerson returns all accounts of the person whom the plan names, and her seats in the workspaces that it covers.
+func (p erasurePlan) findPerson(conn accountdb.Conn, merges mergeCondition) (found person, err error) {
+	if p.account == "" {
+		err = found.addSeat(conn, p.seat(), merges)
+	} else {
+		err = found.addAccount(conn, p.account, merges)
+	}
+
+	isElsewhere := func(seat *peoplev1.Seat) bool { return p.workspace != "" && seat.Workspace != p.workspace }
+	found.seats = slices.DeleteFunc(found.seats, isElsewhere)
+	return found, err
 }
 
 // accountsAndParticipants returns the accounts and the seats that the erasure covers. If the person has no account,
 // accounts contains one empty string.
 func (p erasurePlan) accountsAndParticipants(conn accountdb.Conn) (accounts []string, seats []*peoplev1.Seat, err error) {
-	if p.account == "" {
-		seats, err = p.seatsWithoutAccount(conn)
-		return []string{""}, seats, err
+	found, err := p.findPerson(conn, p.followedMerges())
+	if len(found.accounts) == 0 {
+		found.accounts = []string{""}
 	}
-
-	accounts, seats, err = followMerges(conn, p.account)
-	isElsewhere := func(seat *peoplev1.Seat) bool { return p.workspace != "" && seat.Workspace != p.workspace }
-	return accounts, slices.DeleteFunc(seats, isElsewhere), err
+	return found.accounts, found.seats, err
 }
 
-// seatsWithoutAccount spares a seat whose account was merged in after the request, because its person was not told.
-func (p erasurePlan) seatsWithoutAccount(conn accountdb.Conn) (seats []*peoplev1.Seat, err error) {
-	all, err := seatsOfPerson(conn, &peoplev1.Seat{Workspace: p.workspace, Initiative: p.initiative, Participant: p.participant})
-	for _, held := range all {
-		if held.account == "" || held.Participant == p.participant {
-			seats = append(seats, held.Seat)
+// plansCovering returns the erasures that would erase an account, whichever of its person's seats they name.
+func plansCovering(conn accountdb.Conn, account string) (covering []erasurePlan, err error) {
+	plans, err := readScheduledErasures(conn, `NOT again`)
+	if err != nil || len(plans) == 0 {
+		return nil, err
+	}
+	var owner person
+	if err := owner.addAccount(conn, account, anyMerge); err != nil {
+		return nil, err
+	}
+
+	for _, plan := range plans {
+		if !slices.Contains(owner.accounts, plan.account) && !owner.hasSeat(plan.seat()) {
+			continue
 		}
-	}
-	return seats, err
-}
-
-// followMerges returns all accounts and seats of the person who has an account, in all workspaces.
-func followMerges(conn accountdb.Conn, account string) (accounts []string, seats []*peoplev1.Seat, err error) {
-	accounts = []string{account}
-	for i := 0; i < len(accounts); i++ { // accounts grows in the loop
-		query := conn.Query(`SELECT workspace, initiative, participant FROM membership
-			WHERE account = ? AND participant <> '' ORDER BY workspace, initiative`, accounts[i])
-		own, err := sqlq.Messages(query, func(row *sql.Rows, seat *peoplev1.Seat) error {
-			return row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant)
-		})
+		accounts, _, err := plan.accountsAndParticipants(conn)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-
-		for _, seat := range own {
-			joined, err := seatsOfPerson(conn, seat)
-			if err != nil {
-				return nil, nil, err
-			}
-			for _, held := range joined {
-				if held.account != "" && !slices.Contains(accounts, held.account) {
-					accounts = append(accounts, held.account)
-				}
-				if !slices.ContainsFunc(seats, func(s *peoplev1.Seat) bool { return proto.Equal(s, held.Seat) }) {
-					seats = append(seats, held.Seat)
-				}
-			}
+		if slices.Contains(accounts, account) {
+			covering = append(covering, plan)
 		}
 	}
+	return covering, nil
+}
 
-	return accounts, seats, nil
+// announce refreshes the devices of the person whom the plan names.
+func (p erasurePlan) announce(tx *accountdb.Tx) error {
+	found, err := p.findPerson(tx.Conn, anyMerge)
+	if err != nil {
+		return err
+	}
+
+	for _, account := range found.accounts {
+		if err := tx.AnnounceAccount(account); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -37,7 +37,7 @@ func wantDueSeats(s *Server, want ...string) {
 func TestOwnErasureCoversTheListedSeat(t *testing.T) {
 	s, listed, dina := startMerged(t)
 	requestErasure(s, ownRequest(dina))
-	wantDueSeats(s, listed, Pseudonym(dina))
+	wantDueSeats(s, Pseudonym(dina), listed)
 }
 
 func TestErasureOfTheListedSeatReachesHerPhone(t *testing.T) {
@@ -57,7 +57,7 @@ func TestErasureCoversTwoSeatsWithoutAccounts(t *testing.T) {
 	WantEqual(t, "erasures of a person who comes under her first seat", Must(s, peoplecall.ScheduleInactive, onlyDuplicate).Told, 0)
 
 	requestErasure(s, requestFor(both[1]))
-	wantDueSeats(s, both...)
+	wantDueSeats(s, both[1], both[0])
 }
 
 func TestErasureSparesASeatThatHasNotConfirmed(t *testing.T) {
@@ -68,4 +68,65 @@ func TestErasureSparesASeatThatHasNotConfirmed(t *testing.T) {
 
 	requestErasure(s, ownRequest(ugo))
 	wantDueSeats(s, Pseudonym(ugo))
+}
+
+func split(s *Server) {
+	Must(s, peoplecall.SetMerged, &peoplev1.SetMergedRequest{Workspace: "dsm", Initiative: "orari"})
+}
+
+func TestSplitSparesTheOtherPerson(t *testing.T) {
+	s, listed, dina := startMerged(t)
+	requestErasure(s, requestFor(listed))
+	split(s)
+
+	WantEqual(t, "due time on her phone", s.Me(dina.Device).ForgottenAt, nil)
+	wantDueSeats(s, listed)
+}
+
+func TestMergeAfterTheRequestAddsNoOne(t *testing.T) {
+	t.Parallel()
+	s, _, dina := StartWithGroup(t)
+	listed := s.Enrol("orari", "u9")[0]
+	requestErasure(s, requestFor(listed))
+
+	s.AdvanceClock(Day)
+	merge(s, Pseudonym(dina), listed)
+	wantDueSeats(s, listed)
+}
+
+func TestHerPhoneCancelsTheErasureOfHerListedSeat(t *testing.T) {
+	s, listed, dina := startMerged(t)
+	requestErasure(s, requestFor(listed))
+	NoError(t, cancelErasure(s, dina))
+
+	s.AdvanceClock(Week)
+	WantLen(t, "erasures", beginErasures(s), 0)
+}
+
+// A restore brings back a merge that was undone before the erasure.
+func TestRepeatedErasureFollowsNoMerge(t *testing.T) {
+	s, listed, dina := startMerged(t)
+	split(s)
+	requestErasure(s, requestFor(listed))
+	s.AdvanceClock(Week)
+	Must(s, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: beginErasures(s)[0].Id})
+
+	s.Stop()
+	s.Exec("accounts.db", `INSERT INTO merged VALUES ('dsm', 'orari', ?, ?, 1, 0)`, Pseudonym(dina), listed)
+	s.Restart()
+	wantDueSeats(s, listed)
+	WantEqual(t, "her right", s.Identify("Dina").Memberships[0].Grant, TakePart)
+}
+
+func TestUnconfirmedMergeKeepsTheFirstSeatActive(t *testing.T) {
+	t.Parallel()
+	s, _, lostPhone := StartWithGroup(t)
+	s.AdvanceClock(200 * Day)
+	since := timestamppb.New(s.Now().Add(-Day))
+	s.Invite("new link", TakePart, "orari", 1)
+	newPhone := s.Join("new link", "Dina di nuovo")
+	merge(s, Pseudonym(newPhone), Pseudonym(lostPhone))
+
+	silent := &peoplev1.UnusedRequest{Workspace: "dsm", Since: since, Seats: seats(Pseudonym(lostPhone), Pseudonym(newPhone))}
+	WantEqual(t, "erasures for inactivity", Must(s, peoplecall.ScheduleInactive, silent).Told, 0)
 }

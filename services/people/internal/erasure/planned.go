@@ -24,9 +24,11 @@ type Warning struct {
 
 // Warnings returns the planned erasures of which an account must get a notice.
 func (e *Eraser) Warnings(ctx context.Context, account string) (warnings []Warning, err error) {
-	plans, err := readScheduledErasures(e.db.Read(ctx), `account = ? AND workspace <> '' AND NOT begun`, account)
+	plans, err := plansCovering(e.db.Read(ctx), account)
 	for _, plan := range plans {
-		warnings = append(warnings, Warning{plan.id, time.Unix(plan.due, 0), e.decryptReason(plan).Unused})
+		if plan.workspace != "" && !plan.begun {
+			warnings = append(warnings, Warning{plan.id, time.Unix(plan.due, 0), e.decryptReason(plan).Unused})
+		}
 	}
 	return warnings, err
 }
@@ -83,10 +85,7 @@ func (e *Eraser) cancelOthersErasure(
 			return decider.Refuse("account/forgetting-begun")
 		}
 
-		if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, req.Id); err != nil {
-			return err
-		}
-		return tx.AnnounceAccount(plans[0].account)
+		return plans[0].cancel(tx)
 	})
 	if err != nil {
 		return nil, err

@@ -39,6 +39,7 @@ func (e *Eraser) addErasuresFromLog(ctx context.Context, readErasures ErasedPeop
 		if err != nil {
 			return err
 		}
+		plan.repeated = true
 		accounts, participants, err := plan.accountsAndParticipants(conn)
 		if err != nil {
 			return err

@@ -45,7 +45,7 @@ func (e *Eraser) requestErasure(
 	}
 
 	err = e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		plan, err := requestedPlan(tx, req)
+		plan, err := requestedPlan(tx, req, e.db.Now())
 		if err != nil {
 			return err
 		}
@@ -107,7 +107,7 @@ func validateReason(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error)
 
 // requestedPlan fails if the requesting device has limited rights. Only the server's operator may erase the
 // administrator of the whole installation.
-func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan erasurePlan, err error) {
+func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest, now time.Time) (plan erasurePlan, err error) {
 	if req.Account == "" {
 		plan, err = planForParticipant(tx.Conn, req.Workspace, req.Initiative, req.Participant)
 	} else {
@@ -119,7 +119,8 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan era
 	}
 
 	// Collect all of the person's accounts, to check whether any of them administers the whole installation.
-	accounts, _, err := followMerges(tx.Conn, plan.account)
+	plan.askedAt = now.Unix()
+	accounts, _, err := plan.accountsAndParticipants(tx.Conn)
 	if err != nil {
 		return plan, err
 	}
@@ -145,15 +146,28 @@ func (e *Eraser) cancelErasure(ctx context.Context, req *peoplev1.StayRequest) (
 	}
 
 	return &peoplev1.StayResponse{}, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		err := tx.Query(`SELECT 1 FROM leaving WHERE account = ? AND begun`, req.Account).RequireNoRow(errErasureBegun)
+		plans, err := plansCovering(tx.Conn, req.Account)
 		if err != nil {
 			return err
 		}
-		if err := tx.Exec(`DELETE FROM leaving WHERE account = ?`, req.Account); err != nil {
-			return err
+
+		for _, plan := range plans {
+			if plan.begun {
+				return errErasureBegun
+			}
+			if err := plan.cancel(tx); err != nil {
+				return err
+			}
 		}
-		return tx.AnnounceAccount(req.Account)
+		return nil
 	})
+}
+
+func (p erasurePlan) cancel(tx *accountdb.Tx) error {
+	if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, p.id); err != nil {
+		return err
+	}
+	return p.announce(tx)
 }
 
 // AddToView shows a person's earliest scheduled erasure in the view of their own account. It sets the due date
@@ -163,7 +177,7 @@ func (e *Eraser) AddToView(read accountdb.Conn, _ string, view *apiv1.MeView) er
 		return nil
 	}
 
-	plans, err := readScheduledErasures(read, `account = ?`, view.Account)
+	plans, err := plansCovering(read, view.Account)
 	if err != nil || len(plans) == 0 {
 		return err
 	}
