@@ -98,6 +98,7 @@ type State struct {
 	unmergeSeqByID map[string]uint64
 	// sharedSinceSeq holds the log sequence of the first merge into a participant.
 	sharedSinceSeq map[string]uint64
+	lastMerge      lastMerge
 	// Delegations holds the delegates of each organisation, by the organisation's participant id.
 	Delegations map[string]Delegation
 	// anyForgotten is true if at least one member was erased. It is cached because every command checks it.
@@ -261,10 +262,7 @@ func Evolve(s *State, f decider.Fact) {
 			s.Members[i].RenamedInTavolo = f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT
 		}
 	case *eventv1.Event_ConsentStated:
-		answer := e.ConsentStated
-		if i, ok := s.indexByID[answer.Participant]; ok {
-			s.Members[i].setConsent(answer, consentSource(f, answer))
-		}
+		s.evolveConsent(e.ConsentStated, f)
 	case *eventv1.Event_RoomAsked:
 		s.evolveRoomAsked(e.RoomAsked)
 	case *eventv1.Event_UnloggedDecisionReported:

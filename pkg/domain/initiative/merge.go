@@ -88,14 +88,36 @@ func (s *State) mergeParticipants(c *commandv1.MergeSeats) ([]proto.Message, err
 // later yes of her own there stays.
 func carriedRefusals(duplicate, first *Member) (refusals []proto.Message) {
 	for _, code := range []string{NameInMinutes, WordsInMinutes, CapacityBesideName} {
-		answer := first.ConsentSource(code)
-		hasChangedHerMind := answer.Kind == OwnAnswer && answer.At.After(duplicate.ConsentSource(code).At)
-		if duplicate.SaysNo(code) && !first.SaysNo(code) && !hasChangedHerMind {
+		refusal, answer := duplicate.ConsentSource(code), first.ConsentSource(code)
+		hasChangedHerMind := answer.Kind == OwnAnswer && answer.At.After(refusal.At)
+		isRefusedAsFirmly := first.SaysNo(code) && (answer.Kind == OwnAnswer || refusal.Kind != OwnAnswer)
+		if duplicate.SaysNo(code) && !isRefusedAsFirmly && !hasChangedHerMind {
 			version := duplicate.Consents[duplicate.consentIndex(code)].Version
 			refusals = append(refusals, &eventv1.ConsentStated{Participant: first.Participant, Consent: code, Version: version})
 		}
 	}
 	return refusals
+}
+
+// lastMerge lets the refusals that a merge carries, which follow it in its commit, find their duplicate.
+type lastMerge struct {
+	seq       uint64
+	duplicate string
+}
+
+// evolveConsent gives a carried refusal the source that it had, so that a facilitator cannot reverse the member's own.
+func (s *State) evolveConsent(answer *eventv1.ConsentStated, f decider.Fact) {
+	i, isMember := s.indexByID[answer.Participant]
+	if !isMember {
+		return
+	}
+
+	source := consentSource(f, answer)
+	if duplicate := s.lastMerge.duplicate; s.lastMerge.seq == f.Seq && s.canonicalIDs[duplicate] == answer.Participant {
+		source = s.Members[s.indexByID[duplicate]].ConsentSource(answer.Consent)
+		source.CarriedFrom = duplicate
+	}
+	s.Members[i].setConsent(answer, source)
 }
 
 func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error) {
@@ -116,6 +138,7 @@ func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error
 }
 
 func (s *State) evolveMerged(e *eventv1.SeatsMerged, f decider.Fact) {
+	s.lastMerge = lastMerge{f.Seq, e.Participant}
 	s.editMerges(func() {
 		s.mergedInto[e.Participant] = e.Into
 		s.sharedSinceSeq[e.Into] = cmp.Or(s.sharedSinceSeq[e.Into], f.Seq)
@@ -124,6 +147,15 @@ func (s *State) evolveMerged(e *eventv1.SeatsMerged, f decider.Fact) {
 }
 
 func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
+	// The refusals stay, but they were another person's, so a facilitator can ask again.
+	for _, member := range s.Members {
+		for i, consent := range member.Consents {
+			if consent.Source.CarriedFrom == e.Participant {
+				member.Consents[i].Source = Source{Kind: EnteredAnswer, At: consent.Source.At}
+			}
+		}
+	}
+
 	s.editMerges(func() {
 		if s.mergedInto[e.Participant] != "" {
 			s.unmergeSeqByID[e.Participant] = f.Seq

@@ -17,6 +17,8 @@ type Source struct {
 	At time.Time
 	// InRoom is set if the question to the room gave the answer. Kind is then EnteredAnswer.
 	InRoom eventv1.RoomAnswer
+	// CarriedFrom is the merged duplicate under which the member gave this answer, or "".
+	CarriedFrom string
 }
 
 // SourceKind is the way in which an answer reached the record.
