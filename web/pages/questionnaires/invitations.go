@@ -99,10 +99,11 @@ func invite(
 		}
 
 		email := list[i].Address
-		alreadyInvited := slices.ContainsFunc(invitations.Organisations, func(invitation *peoplev1.OrganisationMail) bool {
-			return invitation.Respondent == recipient.Respondent && invitation.Address == email
+		needsNoMessage := slices.ContainsFunc(invitations.Organisations, func(invitation *peoplev1.OrganisationMail) bool {
+			hasOptedOut, hasItsCode := invitation.Address == "", invitation.Address == email && recipient.HasCode
+			return invitation.Respondent == recipient.Respondent && (hasOptedOut || hasItsCode)
 		})
-		if !alreadyInvited || !recipient.HasCode {
+		if !needsNoMessage {
 			respondents = append(respondents, recipient.Respondent)
 			addresses = append(addresses, &peoplev1.OrganisationAddress{Respondent: recipient.Respondent, Address: email})
 		}
