@@ -22,32 +22,45 @@ type Giver struct {
 // GiverNow returns an account that acts at this moment.
 func GiverNow(account string) Giver { return Giver{Account: account, Mark: NewID()} }
 
-// questionedGivers is an SQL source with the people in whose name the account ?1 gives a right in the workspace ?4 and
-// the initiative ?5, if their devices ask about a new one. ?2 is the mark of the act.
-const questionedGivers = `(SELECT account AS giver, ?2 AS mark FROM question WHERE account = ?1
-	UNION SELECT giver, mark FROM questioned_right
-	WHERE account = ?1 AND workspace = ?4 AND initiative IN ('', ?5) AND mark < ?2)`
+// ofRight and questionedGivers are SQL with the parameters of Giver.parameters. The latter selects the people in whose
+// name a right is given while their devices ask about a new one: the giver, and those on whose word she can give it.
+const (
+	ofRight          = `account = ?3 AND workspace = ?4 AND initiative = ?5`
+	questionedGivers = `(SELECT account AS giver, ?2 AS mark FROM question WHERE account = ?1
+		UNION SELECT giver, mark FROM questioned_right
+		WHERE account = ?1 AND workspace = ?4 AND initiative IN ('', ?5) AND mark < ?2 AND coalesce(former_may, 0) < ?6)`
+)
 
-// NoteRightGiven must be called before a membership gets a grant or a last day. It ignores a new seat in a group, which is
-// part of the record. A right that another person gives again is no longer in question.
+func (by Giver) parameters(to Membership, grant apiv1.Grant) []any {
+	return []any{by.Account, by.Mark, to.Account, to.Workspace, to.Initiative, max(grant, apiv1.Grant_GRANT_FACILITATE)}
+}
+
+// NoteRightGiven must be called before a membership gets a grant. It ignores a new seat in a group, which is part of the
+// record. A right that an unquestioned person gives again is no longer in question.
 func (c Conn) NoteRightGiven(by Giver, before Membership, grant apiv1.Grant) error {
 	isSeat := before.Initiative != "" && grant == apiv1.Grant_GRANT_TAKE_PART && !before.Blocked()
 	if grant < before.Grant || isSeat {
 		return nil
 	}
 
-	const ofRight = `account = ?3 AND workspace = ?4 AND initiative = ?5`
-	args := []any{by.Account, by.Mark, before.Account, before.Workspace, before.Initiative}
-	err := c.Exec(`DELETE FROM questioned_right WHERE `+ofRight+` AND giver NOT IN (SELECT giver FROM `+questionedGivers+`)`,
-		args...)
+	err := c.Exec(`DELETE FROM questioned_right WHERE `+ofRight+` AND NOT EXISTS `+questionedGivers,
+		by.parameters(before, grant)...)
 	if err != nil {
 		return err
 	}
+	return c.noteFormerRight(by, before, grant)
+}
 
+// NoteRenewal must be called before a right gets another last day.
+func (c Conn) NoteRenewal(by Giver, right Membership) error {
+	return c.noteFormerRight(by, right, right.Grant)
+}
+
+func (c Conn) noteFormerRight(by Giver, before Membership, grant apiv1.Grant) error {
 	return c.Exec(`INSERT INTO questioned_right (giver, mark, account, workspace, initiative, former_may, former_ends)
 		SELECT giver, mark, ?3, ?4, ?5, (SELECT may FROM membership WHERE `+ofRight+`),
 			coalesce((SELECT ends FROM right_term WHERE `+ofRight+`), 0)
-		FROM `+questionedGivers, args...)
+		FROM `+questionedGivers, by.parameters(before, grant)...)
 }
 
 // formerRight is what an account had before a right in question.

@@ -167,7 +167,7 @@ func (r elevatedPermissions) renew(
 			return decider.Refuse("account/person-unknown")
 		}
 
-		if err := tx.NoteRightGiven(accountdb.GiverNow(request.By), member, member.Grant); err != nil {
+		if err := tx.NoteRenewal(accountdb.GiverNow(request.By), member); err != nil {
 			return err
 		}
 		if err := tx.SetGrantExpiry(member, expiresAt); err != nil {

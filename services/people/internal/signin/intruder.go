@@ -223,6 +223,9 @@ func (i intrusion) signOutSuspects() error {
 	}
 
 	for _, device := range devices {
+		if err := i.tx.Exec(`DELETE FROM question WHERE account = ? AND device = ?`, i.account, device); err != nil {
+			return err
+		}
 		if err := i.signOut(i.account, device, apiv1.SignedOut_SIGNED_OUT_ELSEWHERE); err != nil {
 			return err
 		}
@@ -230,9 +233,10 @@ func (i intrusion) signOutSuspects() error {
 	return nil
 }
 
+// signOut leaves the questions about the device, because only its person can answer for what it did in her name.
 func (i intrusion) signOut(account, device string, why apiv1.SignedOut) error {
 	// The device may have left already, and kept questions of its own.
-	if err := i.tx.Exec(`DELETE FROM question WHERE account = ? AND ? IN (device, asker)`, account, device); err != nil {
+	if err := i.tx.Exec(`DELETE FROM question WHERE account = ? AND asker = ?`, account, device); err != nil {
 		return err
 	}
 	err := i.tx.NoteSignOut(why, `id IN (SELECT device FROM device_person WHERE device = ? AND account = ?)`, device, account)

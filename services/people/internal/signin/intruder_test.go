@@ -285,6 +285,32 @@ func TestExpellingSparesARightThatAnotherGaveAgain(t *testing.T) {
 	wantGrants(s, map[string]apiv1.Grant{"Dina": Facilitate})
 }
 
+func TestSecondFacilitatorAnswersForTheDeviceThatHeLetIn(t *testing.T) {
+	s, elena, intruder, dina := startWithFacilitatorsIntruder(t)
+	promote(s, s.Identify("Giulia"), dina)
+	asDina := letIn(s, intruder, dina, "as Dina")
+	ugo, vito := s.Join("link", "Ugo"), s.Join("link", "Vito")
+	promote(s, intruder, vito)
+	for _, accomplice := range []Person{ugo, vito} {
+		promote(s, asDina, accomplice)
+	}
+
+	NoError(t, expel(s, elena, intruder.Device))
+	wantGrants(s, map[string]apiv1.Grant{"Ugo": Facilitate, "Vito": TakePart})
+	NoError(t, expel(s, dina, asDina.Device))
+	wantGrants(s, map[string]apiv1.Grant{"Ugo": TakePart, "Dina": Facilitate})
+}
+
+func TestExpellingSparesWhatAnEarlierFacilitatorGave(t *testing.T) {
+	s, elena, intruder, dina := startWithFacilitatorsIntruder(t)
+	nadia := s.Join("her earlier link", "Nadia")
+	promote(s, intruder, nadia)
+	promote(s, nadia, dina)
+
+	NoError(t, expel(s, elena, intruder.Device))
+	wantGrants(s, map[string]apiv1.Grant{"Nadia": Facilitate, "Dina": Facilitate})
+}
+
 func TestExpellingBlocksAgainWhomHeLetBack(t *testing.T) {
 	t.Parallel()
 	s, elena, dina := StartWithGroup(t)
