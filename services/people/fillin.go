@@ -55,6 +55,8 @@ func FillInAccounts(
 
 // Lost says what a restored record lacks.
 type Lost struct {
+	// Workspace is the only one that is restored, or "".
+	Workspace   string
 	Participant func(workspace, participant string) bool
 	// Recipient takes the number of a survey's outside recipient, from 1.
 	Recipient func(workspace, survey string, number int) bool
@@ -84,7 +86,7 @@ func EndLostSeats(ctx context.Context, dir string, lost Lost) (ended int, err er
 				ended++
 			}
 		}
-		return tx.DeleteLostOrganisations(lost.Recipient)
+		return errors.Join(tx.DeleteLostOrganisations(lost.Recipient), tx.RenewMerges(lost.Workspace))
 	})
 	return ended, err
 }

@@ -78,6 +78,7 @@ func (seats recordedSeats) addLater(ctx context.Context, server *eventlog.Log, b
 func (r Restore) endLostSeats(ctx context.Context, staged *filler, keysDir string, recorded recordedSeats) (err error) {
 	isRestored := func(workspace string) bool { return r.workspace == "" || workspace == r.workspace }
 	staged.endedSeats, err = people.EndLostSeats(ctx, keysDir, people.Lost{
+		Workspace: r.workspace,
 		Participant: func(workspace, participant string) bool {
 			return isRestored(workspace) && !recorded.participants[idInStream{eventlog.Stream(workspace), participant}]
 		},

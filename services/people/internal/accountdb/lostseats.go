@@ -73,3 +73,9 @@ func (c Conn) DeleteLostOrganisations(isLost func(workspace, survey string, numb
 	}
 	return nil
 }
+
+// RenewMerges dates the merges of a workspace, or of all, now. A restore may have lost their splits, so an erasure that
+// was requested earlier must not follow them.
+func (c Conn) RenewMerges(workspace string) error {
+	return c.Exec(`UPDATE merged SET created = ? WHERE ? IN ('', workspace)`, c.db.Now().Unix(), workspace)
+}

@@ -99,6 +99,11 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affecte
 
 	// Add the new merges. A merge needs no confirmation if the person proved ownership with their recovery words.
 	for duplicate, original := range req.Merged {
+		// An erasure ends a merge here, although the record keeps it.
+		if m.db.Erased.HasParticipant(req.Workspace, duplicate) || m.db.Erased.HasParticipant(req.Workspace, original) {
+			continue
+		}
+
 		isProved := slices.Contains(req.Proved, duplicate)
 		if storedOriginalByDuplicate[duplicate] == original && !isProved {
 			continue

@@ -20,15 +20,14 @@ type mergeCondition string
 
 const anyMerge, noMerge mergeCondition = "TRUE", "FALSE"
 
-// followedMerges are the confirmed ones. If no account held the first seat, no one had to confirm, so such a merge must
-// be older than the request: its person then has the whole week to object. A repetition follows none, because the list
-// names every seat that was erased.
+// followedMerges are the confirmed ones. A facilitator's must be older than the request, so that its person has the whole
+// week to object. A repetition follows none, because the list names every seat that was erased.
 func (p erasurePlan) followedMerges() mergeCondition {
 	if p.repeated {
 		return noMerge
 	}
-	return mergeCondition(fmt.Sprintf(`known AND (created <= %d OR EXISTS (SELECT 1 FROM membership AS holder
-		WHERE holder.workspace = ?1 AND holder.initiative = ?2 AND holder.participant = first))`, p.askedAt))
+	return mergeCondition(fmt.Sprintf(`known AND (created <= %d OR NOT EXISTS (SELECT 1 FROM merge_notice AS notice
+		WHERE notice.workspace = ?1 AND notice.initiative = ?2 AND notice.participant = merged.participant))`, p.askedAt))
 }
 
 // person has the accounts and seats that merges join.
@@ -118,6 +117,30 @@ func (p erasurePlan) accountsAndParticipants(conn accountdb.Conn) (accounts []st
 		found.accounts = []string{""}
 	}
 	return found.accounts, found.seats, err
+}
+
+// plansAsWideAs returns the stored plans that name the same person as plan, and cover as many of her seats.
+func plansAsWideAs(conn accountdb.Conn, plan erasurePlan) (asWide []erasurePlan, err error) {
+	stored, err := readScheduledErasures(conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
+		plan.account, plan.workspace, plan.initiative, plan.participant)
+	if err != nil {
+		return nil, err
+	}
+	_, wanted, err := plan.accountsAndParticipants(conn)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, earlier := range stored {
+		_, seats, err := earlier.accountsAndParticipants(conn)
+		if err != nil {
+			return nil, err
+		}
+		if len(seats) >= len(wanted) {
+			asWide = append(asWide, earlier)
+		}
+	}
+	return asWide, nil
 }
 
 // plansCovering returns the erasures that would erase an account, whichever of its person's seats they name.

@@ -7,6 +7,7 @@ import (
 
 	"tavolo/pkg/bus/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
 )
 
@@ -91,6 +92,50 @@ func TestMergeAfterTheRequestAddsNoOne(t *testing.T) {
 
 	s.AdvanceClock(Day)
 	merge(s, Pseudonym(dina), listed)
+	wantDueSeats(s, listed)
+}
+
+func TestRepeatedRequestCoversALaterMerge(t *testing.T) {
+	t.Parallel()
+	s, _, dina := StartWithGroup(t)
+	listed := s.Enrol("orari", "u9")[0]
+	requestErasure(s, requestFor(listed))
+
+	s.AdvanceClock(Day)
+	merge(s, Pseudonym(dina), listed)
+	due := requestErasure(s, requestFor(listed))
+	WantEqual(t, "due time", due, s.Now().Add(Week))
+	WantEqual(t, "due time on her phone", s.Me(dina.Device).ForgottenAt.AsTime(), due)
+}
+
+func TestRequestBeforeARestoreFollowsNoMerge(t *testing.T) {
+	t.Parallel()
+	s := StartWithLink(t)
+	both := s.Enrol("orari", "u8", "u9")
+	merge(s, both[1], both[0])
+	requestErasure(s, requestFor(both[0]))
+
+	s.Stop()
+	OK(people.EndLostSeats(t.Context(), s.Dir, people.Lost{Participant: func(string, string) bool { return false }}))(t)
+	s.Restart()
+	wantDueSeats(s, both[0])
+}
+
+func TestErasedSeatJoinsNoOthers(t *testing.T) {
+	t.Parallel()
+	s, _, dina := StartWithGroup(t)
+	listed, ugo := s.Enrol("orari", "u9")[0], s.Join("link", "Ugo")
+	merges := &peoplev1.SetMergedRequest{
+		Workspace: "dsm", Initiative: "orari", Merged: map[string]string{listed: Pseudonym(dina), Pseudonym(ugo): Pseudonym(dina)},
+	}
+	Must(s, peoplecall.SetMerged, merges)
+	requestErasure(s, ownRequest(dina))
+	s.AdvanceClock(Week)
+	Must(s, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: beginErasures(s)[0].Id})
+
+	Must(s, peoplecall.SetMerged, merges)
+	WantEqual(t, "Ugo's seat", Pseudonym(s.Identify("Ugo")), Pseudonym(ugo))
+	requestErasure(s, requestFor(listed))
 	wantDueSeats(s, listed)
 }
 

@@ -25,7 +25,7 @@ const (
 )
 
 // requestErasure schedules the erasure of a person's data ("forgetting" in the API). People may request it for their
-// own account. Repeating a request changes nothing, except that the operator can make the erasure due at once.
+// own account. Repeating a request changes nothing, unless a seat was merged since or the operator makes it due at once.
 //
 // It fails with:
 //   - account/runs-everything if the person administers the whole installation;
@@ -50,9 +50,7 @@ func (e *Eraser) requestErasure(
 			return err
 		}
 
-		existingPlans, err := readScheduledErasures(tx.Conn,
-			`account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
-			plan.account, plan.workspace, plan.initiative, plan.participant)
+		existingPlans, err := plansAsWideAs(tx.Conn, plan)
 		if err != nil {
 			return err
 		}
@@ -114,12 +112,12 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest, now time.
 		plan = erasurePlan{account: req.Account}
 		err = tx.RequireFullRights(req.RequestingDevice(), req.Account)
 	}
+	plan.askedAt = now.Unix()
 	if err != nil || req.AtOnce { // only the server's operator can set AtOnce
 		return plan, err
 	}
 
 	// Collect all of the person's accounts, to check whether any of them administers the whole installation.
-	plan.askedAt = now.Unix()
 	accounts, _, err := plan.accountsAndParticipants(tx.Conn)
 	if err != nil {
 		return plan, err
