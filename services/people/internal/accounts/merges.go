@@ -173,9 +173,10 @@ func (m merges) confirm(ctx context.Context, req *peoplev1.KnowSeatRequest) (*pe
 		if err != nil {
 			return err
 		}
-		if holdsSeat && !scope.IsAdmitted() {
-			err := tx.Exec(`UPDATE merged SET known = 1 WHERE workspace = ? AND initiative = ? AND participant = ?`,
-				seat.Workspace, seat.Initiative, duplicate)
+		if holdsSeat && !scope.IsAdmitted() { // the new date keeps an earlier request for erasure from following the merge
+			err := tx.Exec(`UPDATE merged SET known = 1, created = ?
+				WHERE NOT known AND workspace = ? AND initiative = ? AND participant = ?`,
+				m.db.Now().Unix(), seat.Workspace, seat.Initiative, duplicate)
 			if err != nil {
 				return err
 			}

@@ -2,6 +2,7 @@ package erasure
 
 import (
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -20,8 +21,8 @@ type mergeCondition string
 
 const anyMerge, noMerge mergeCondition = "TRUE", "FALSE"
 
-// followedMerges are the confirmed ones. A facilitator's must be older than the request, so that its person has the whole
-// week to object. A repetition follows none, because the list names every seat that was erased.
+// followedMerges are the confirmed ones. A facilitator's must have been confirmed before the request, so that its person
+// has the whole week to object. A repetition follows none, because the list names every seat that was erased.
 func (p erasurePlan) followedMerges() mergeCondition {
 	if p.repeated {
 		return noMerge
@@ -119,28 +120,11 @@ func (p erasurePlan) accountsAndParticipants(conn accountdb.Conn) (accounts []st
 	return found.accounts, found.seats, err
 }
 
-// plansAsWideAs returns the stored plans that name the same person as plan, and cover as many of her seats.
-func plansAsWideAs(conn accountdb.Conn, plan erasurePlan) (asWide []erasurePlan, err error) {
-	stored, err := readScheduledErasures(conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
-		plan.account, plan.workspace, plan.initiative, plan.participant)
-	if err != nil {
-		return nil, err
-	}
-	_, wanted, err := plan.accountsAndParticipants(conn)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, earlier := range stored {
-		_, seats, err := earlier.accountsAndParticipants(conn)
-		if err != nil {
-			return nil, err
-		}
-		if len(seats) >= len(wanted) {
-			asWide = append(asWide, earlier)
-		}
-	}
-	return asWide, nil
+// coversFewerSeats reports whether a later request for the same person would erase more than p.
+func (p erasurePlan) coversFewerSeats(conn accountdb.Conn, later erasurePlan) (bool, error) {
+	_, own, ownErr := p.accountsAndParticipants(conn)
+	_, wanted, err := later.accountsAndParticipants(conn)
+	return len(own) < len(wanted), errors.Join(ownErr, err)
 }
 
 // plansCovering returns the erasures that would erase an account, whichever of its person's seats they name.

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus/call/peoplecall"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
@@ -106,6 +107,22 @@ func TestRepeatedRequestCoversALaterMerge(t *testing.T) {
 	due := requestErasure(s, requestFor(listed))
 	WantEqual(t, "due time", due, s.Now().Add(Week))
 	WantEqual(t, "due time on her phone", s.Me(dina.Device).ForgottenAt.AsTime(), due)
+	wantDueSeats(s, listed, Pseudonym(dina))
+}
+
+func TestConfirmationAfterTheRequestAddsNoOne(t *testing.T) {
+	t.Parallel()
+	s, _, dina := StartWithGroup(t)
+	ugo := s.Join("link", "Ugo")
+	merge(s, Pseudonym(ugo), Pseudonym(dina))
+	requestErasure(s, ownRequest(dina))
+
+	s.AdvanceClock(Day)
+	Must(s, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
+		Account: dina.Account, Here: dina.Device,
+		Seat: &apiv1.KnowSeatRequest{Workspace: "dsm", Initiative: "orari", Participant: Pseudonym(ugo)},
+	})
+	wantDueSeats(s, Pseudonym(dina))
 }
 
 func TestRequestBeforeARestoreFollowsNoMerge(t *testing.T) {

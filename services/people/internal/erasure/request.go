@@ -50,7 +50,7 @@ func (e *Eraser) requestErasure(
 			return err
 		}
 
-		existingPlans, err := plansAsWideAs(tx.Conn, plan)
+		existingPlans, err := earlierRequests(tx, plan)
 		if err != nil {
 			return err
 		}
@@ -82,6 +82,21 @@ func (e *Eraser) requestErasure(
 	})
 
 	return &peoplev1.AskToForgetResponse{DueAt: sqlq.Timestamp(due)}, err
+}
+
+// earlierRequests returns the plans that name the same account or seat. It cancels one that a merge has outdated,
+// because the person of the new seat must have her week too.
+func earlierRequests(tx *accountdb.Tx, plan erasurePlan) ([]erasurePlan, error) {
+	earlier, err := readScheduledErasures(tx.Conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
+		plan.account, plan.workspace, plan.initiative, plan.participant)
+	if err != nil || len(earlier) == 0 || earlier[0].begun {
+		return earlier, err
+	}
+
+	if isOutdated, err := earlier[0].coversFewerSeats(tx.Conn, plan); err != nil || !isOutdated {
+		return earlier, err
+	}
+	return nil, earlier[0].cancel(tx)
 }
 
 // validateReason validates a request to erase another person, and returns who requested the erasure and why. People who
