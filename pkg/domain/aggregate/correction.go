@@ -27,9 +27,7 @@ func roomForCorrection(room decision.Room, meeting *Aggregate) decision.Room {
 	room.Seats, room.Places, room.Over = nil, nil, meeting.conduct.wasReleased
 	for _, seat := range meeting.Session.Seats {
 		if !seat.Absent {
-			room.Seats = append(room.Seats, decision.Attendance{
-				Participant: seat.Participant, Here: !seat.Left, Seq: seat.MovedSeq, At: seat.MovedAt,
-			})
+			room.Seats = append(room.Seats, seat.Attendance())
 		}
 	}
 	return room

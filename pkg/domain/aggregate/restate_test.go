@@ -419,6 +419,32 @@ func TestSideCorrectedBeforeFirstOutcomeCounts(t *testing.T) {
 	}
 }
 
+func TestRequestOfOneBecomesThatOfThoseWhoWereThere(t *testing.T) {
+	t.Parallel()
+
+	leaves := func(participant string) proto.Message {
+		return &commandv1.UnseatParticipant{Workspace: "dsm", Session: first, Participant: participant}
+	}
+	asks := &commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason}
+	e := plannedEvenings(t)
+	for hour, body := range []proto.Message{
+		opening(first), arrival("p1", "u1"), asks, leaves("u1"), arrival("u1", "u2"), leaves("u2"),
+	} {
+		e.must(hoursAgo(firstHours-hour, body))
+	}
+	e.must(hoursAgo(firstHours-6, correcting(agreement(groupDecides))))
+
+	var people []string
+	for _, elector := range e.decision(d1).Electors {
+		if elector.Present {
+			people = append(people, elector.Participant)
+		}
+	}
+	if d := cmp.Diff([]string{"p1", "u1"}, people); d != "" {
+		t.Errorf("people of the agreement (-want +got):\n%s", d)
+	}
+}
+
 func TestMeetingWrittenUpLaterKeepsItsDay(t *testing.T) {
 	t.Parallel()
 

@@ -176,8 +176,7 @@ func electorsPresent(charter *eventv1.Charter, c outcomeCommand, room Room, at t
 	return electors, nil
 }
 
-// withPresent returns the room with exactly these people in it or, if there are none, as it was at the given time. The
-// attendance has only each person's last move, so a later one is taken to be their only one since.
+// withPresent returns the room with exactly these people in it or, if there are none, as it was at the given time.
 func (r Room) withPresent(present []string, at time.Time) (Room, error) {
 	named := map[string]bool{}
 	for _, participant := range present {
@@ -191,8 +190,8 @@ func (r Room) withPresent(present []string, at time.Time) (Room, error) {
 		attended[participant] = true
 		if len(present) > 0 {
 			r.Seats[i].Here = named[participant]
-		} else if seat.At.After(at) {
-			r.Seats[i].Here = !seat.Here
+		} else {
+			r.Seats[i].Here = seat.wasHereAt(at)
 		}
 	}
 

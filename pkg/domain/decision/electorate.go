@@ -87,6 +87,20 @@ type Attendance struct {
 	Seq uint64
 	// At is the time of the participant's last arrival or departure.
 	At time.Time
+	// Earlier has the times of her arrivals and departures before that.
+	Earlier []time.Time
+}
+
+// wasHereAt undoes each later move.
+func (a Attendance) wasHereAt(at time.Time) bool {
+	wasHere := a.Here
+	for _, movedAt := range slices.Backward(append(slices.Clip(a.Earlier), a.At)) {
+		if !movedAt.After(at) {
+			break
+		}
+		wasHere = !wasHere
+	}
+	return wasHere
 }
 
 // Joined is one change to the electorate during a vote: a newcomer, or an elector declaring their stakeholder group.

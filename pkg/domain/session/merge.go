@@ -119,7 +119,7 @@ func (s *State) applyMerge(duplicate Seat, first string, seq uint64, at time.Tim
 	s.applyDeparture(&eventv1.ParticipantLeft{Participant: duplicate.Participant, MergedInto: first}, seq, at)
 	if s.Phase == Closed { // a vote can outlast its meeting, and no one leaves that
 		entry = &s.Seats[s.attendeeIndex(duplicate.Participant)]
-		entry.MovedSeq, entry.MovedAt = duplicate.MovedSeq, time.Time{}
+		entry.copyMoves(Seat{MovedSeq: duplicate.MovedSeq})
 	}
 }
 
@@ -140,7 +140,7 @@ func (s *Seat) addStayOf(other Seat) {
 	}
 	if s.Absent || s.Left && (!other.Left || other.MovedAt.After(s.MovedAt)) {
 		s.Left, s.LeftAt, s.Elsewhere, s.Untimed = other.Left, other.LeftAt, other.Elsewhere, other.Untimed
-		s.MovedSeq, s.MovedAt = other.MovedSeq, other.MovedAt
+		s.copyMoves(other)
 	}
 	s.Absent, s.Excused = false, false
 }
@@ -193,7 +193,7 @@ func (s *State) restoreSeat(was Seat, seq uint64, at time.Time) {
 			was.LeftAt = was.LeftEarlyAt()
 			s.applyDeparture(&eventv1.ParticipantLeft{Participant: was.Participant}, seq, at)
 		}
-		was.MovedSeq, was.MovedAt = seq, at
+		was.copyMoves(Seat{MovedSeq: seq, MovedAt: at})
 	}
 	*entry = was
 }

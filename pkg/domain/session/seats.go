@@ -41,6 +41,13 @@ type Seat struct {
 	// arrived or left. It is 0 if the person never came.
 	MovedSeq uint64
 	MovedAt  time.Time // when the person last arrived at or left the meeting, or zero if they never came
+	// EarlierMoves has the times of her arrivals and departures before MovedAt. Copies of the seat share it.
+	EarlierMoves []time.Time
+}
+
+// Attendance returns the seat as a decision sees it.
+func (s Seat) Attendance() decision.Attendance {
+	return decision.Attendance{Participant: s.Participant, Here: !s.Left, Seq: s.MovedSeq, At: s.MovedAt, Earlier: s.EarlierMoves}
 }
 
 // Attended reports whether the person came to the session at any time. It is false for a duplicate that was merged into
@@ -82,9 +89,7 @@ func (s *State) WithoutSides(known decision.KnownSides) *State {
 func (s *State) Attendance() (attendance []decision.Attendance) {
 	for _, seat := range s.Seats {
 		if seat.MovedSeq != 0 { // 0 means that the person never arrived
-			attendance = append(attendance, decision.Attendance{
-				Participant: seat.Participant, Here: !seat.Left, Seq: seat.MovedSeq, At: seat.MovedAt,
-			})
+			attendance = append(attendance, seat.Attendance())
 		}
 	}
 	return attendance
@@ -278,7 +283,16 @@ func (s *State) applyDeparture(e *eventv1.ParticipantLeft, seq uint64, at time.T
 func (s *Seat) dropTimes() { s.Untimed, s.CameAt, s.LeftAt = true, time.Time{}, time.Time{} }
 
 func (s *Seat) setAway(away bool, seq uint64, at time.Time) {
-	if s.Left != away {
-		s.Left, s.MovedSeq, s.MovedAt = away, seq, at
+	if s.Left == away {
+		return
 	}
+
+	if !s.MovedAt.IsZero() {
+		s.EarlierMoves = append(slices.Clip(s.EarlierMoves), s.MovedAt)
+	}
+	s.Left, s.MovedSeq, s.MovedAt = away, seq, at
+}
+
+func (s *Seat) copyMoves(from Seat) {
+	s.MovedSeq, s.MovedAt, s.EarlierMoves = from.MovedSeq, from.MovedAt, from.EarlierMoves
 }

@@ -578,8 +578,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		// Unchanged presence must not count as a new arrival or departure.
 		isPresenceUnchanged := !entry.Guest && oldIndex >= 0 && old.Seats[oldIndex].Left == entry.Absent
 		if isPresenceUnchanged {
-			newEntry := &s.Seats[len(s.Seats)-1]
-			newEntry.MovedSeq, newEntry.MovedAt = old.Seats[oldIndex].MovedSeq, old.Seats[oldIndex].MovedAt
+			s.Seats[len(s.Seats)-1].copyMoves(old.Seats[oldIndex])
 		}
 	}
 
