@@ -10,6 +10,7 @@ import (
 	"tavolo/cmd/tavolo/apiclient"
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus/call/apipath"
+	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/text/alphabet"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -42,12 +43,15 @@ func (c *userCmd) printSeats(ctx context.Context, t *terminal.Terminal) error {
 	return table.Flush()
 }
 
-// numberedName tells namesakes apart by the number that their group sees, so that the operator can ask who is meant.
+// numberedName tells namesakes apart by what their group sees, so that the operator can ask who is meant. Unlike the
+// number, the day does not shift when one of them is erased.
 func numberedName(seat *apiv1.ParticipantView) string {
 	if seat.Namesake == 0 {
 		return seat.Name
 	}
-	return fmt.Sprintf("%s (%d)", seat.Name, seat.Namesake)
+
+	since := terminal.Text("cli/user-since", "day", italy.Day(seat.MemberSince.AsTime()))
+	return fmt.Sprintf("%s (%d), %s", seat.Name, seat.Namesake, since)
 }
 
 func (c *userCmd) selectedGroups(ctx context.Context) (ids []string, err error) {

@@ -39,8 +39,7 @@ func TestUserSeats_FindsAMemberWithoutAccountToErase(t *testing.T) {
 	expect(terminal.ExitRefused, "--seats", "user", DSM, "Nadia Verdi", "--initiative", Orari)
 	expect(terminal.ExitRefused, "no department", "user", "dsm-mistyped", "--seats")
 
-	// The manual warns that the numbers of namesakes shift.
-	expect(0, "younger  Ilda Moro (3)", "user", DSM, "moro", "--seats")
+	expect(0, "younger  Ilda Moro (3), on the list since 20", "user", DSM, "moro", "--seats")
 	expect(0, "They are forgotten", "forget", DSM, Orari, "elder", "--reason", "Her letter", "--at-once")
 	Until(t, "the namesakes are numbered again", func() bool {
 		return strings.Contains(expect(0, "", "user", DSM, "moro", "--seats"), "younger  Ilda Moro (2)")
