@@ -70,9 +70,6 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Ro
 	if followup.IsReply(act) && s.MustBeSentAgain() {
 		return nil, decider.Refuse("decision/send-again")
 	}
-	if isLive(actor) && act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && HistoryOf(s).Answer != nil {
-		return nil, decider.Refuse("decision/already-answered") // it would replace nothing, and count for nothing
-	}
 	if isOrdinaryParticipant(actor) {
 		if err := s.checkMayRecordAct(act, actor.Participant); err != nil {
 			return nil, err

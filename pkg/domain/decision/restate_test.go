@@ -263,10 +263,3 @@ func TestReaddressedRequestReachesNoFormerMember(t *testing.T) {
 		t.Errorf("request = %+v, want it unsent, and addressed to no member", request)
 	}
 }
-
-func TestRecordActRefusesASecondAnswer(t *testing.T) {
-	t.Parallel()
-
-	answer := asFacilitator(&commandv1.RecordAct{Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT}})
-	outcomeOf(t, request, wasSent, wasGranted).When(answer).Refused("decision/already-answered")
-}
