@@ -426,22 +426,32 @@ func TestRequestOfOneBecomesThatOfThoseWhoWereThere(t *testing.T) {
 		return &commandv1.UnseatParticipant{Workspace: "dsm", Session: first, Participant: participant}
 	}
 	asks := &commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason}
-	e := plannedEvenings(t)
-	for hour, body := range []proto.Message{
-		opening(first), arrival("p1", "u1"), asks, leaves("u1"), arrival("u1", "u2"), leaves("u2"),
-	} {
-		e.must(hoursAgo(firstHours-hour, body))
-	}
-	e.must(hoursAgo(firstHours-6, correcting(agreement(groupDecides))))
+	wasNotThere := &commandv1.CorrectAttendance{Workspace: "dsm", Session: first, Absent: []string{"u1"}}
 
-	var people []string
-	for _, elector := range e.decision(d1).Electors {
-		if elector.Present {
-			people = append(people, elector.Participant)
+	for name, test := range map[string]struct {
+		since []proto.Message
+		want  []string
+	}{
+		"one came back, one looked in": {[]proto.Message{leaves("u1"), arrival("u1", "u2"), leaves("u2")}, []string{"p1", "u1"}},
+		"she came back as a duplicate": {[]proto.Message{leaves("u1"), arrival("u2"), merging("u2", "u1")}, []string{"p1", "u1"}},
+		"she was marked by mistake":    {[]proto.Message{wasNotThere, arrival("u1")}, []string{"p1"}},
+	} {
+		e, hours := plannedEvenings(t), firstHours
+		before := []proto.Message{opening(first), arrival("p1", "u1"), asks}
+		for _, body := range slices.Concat(before, test.since, []proto.Message{correcting(agreement(groupDecides))}) {
+			e.must(hoursAgo(hours, body))
+			hours--
 		}
-	}
-	if d := cmp.Diff([]string{"p1", "u1"}, people); d != "" {
-		t.Errorf("people of the agreement (-want +got):\n%s", d)
+
+		var people []string
+		for _, elector := range e.decision(d1).Electors {
+			if elector.Present {
+				people = append(people, elector.Participant)
+			}
+		}
+		if d := cmp.Diff(test.want, people); d != "" {
+			t.Errorf("%s: people of the agreement (-want +got):\n%s", name, d)
+		}
 	}
 }
 

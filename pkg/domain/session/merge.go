@@ -140,6 +140,9 @@ func (s *Seat) addStayOf(other Seat) {
 	}
 	if s.Absent || s.Left && (!other.Left || other.MovedAt.After(s.MovedAt)) {
 		s.Left, s.LeftAt, s.Elsewhere, s.Untimed = other.Left, other.LeftAt, other.Elsewhere, other.Untimed
+		if !s.Absent && !s.MovedAt.IsZero() { // her stay under this seat has ended, and comes before the other
+			other.EarlierMoves = slices.Concat(s.EarlierMoves, []time.Time{s.MovedAt}, other.EarlierMoves)
+		}
 		s.copyMoves(other)
 	}
 	s.Absent, s.Excused = false, false

@@ -245,6 +245,7 @@ func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at tim
 	}
 
 	entry := &s.Seats[i]
+	neverCame := entry.Absent || e.Absent
 	entry.Offices, entry.Absent, entry.Excused, entry.Elsewhere = e.Offices, e.Absent, e.Excused, e.Elsewhere
 	if entry.MergedInto != "" { // a device without a connection has seated a duplicate, which is then merged anew
 		s.takeMerge(*entry)
@@ -252,6 +253,9 @@ func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at tim
 	entry.MergedInto, entry.MergedHere = "", false
 	entry.CameAt, entry.LeftAt = timeOrZero(e.CameAt), timeOrZero(e.LeftAt)
 	entry.setAway(e.Absent, seq, at)
+	if neverCame { // her earlier moves were a wrong mark and its correction
+		entry.EarlierMoves = nil
+	}
 	if s.WrittenLater {
 		entry.dropTimes()
 	}
