@@ -49,6 +49,9 @@ func numberedName(seat *apiv1.ParticipantView) string {
 	if seat.Namesake == 0 {
 		return seat.Name
 	}
+	if seat.Guest || seat.MembershipEnd != nil { // no page shows when she joined
+		return fmt.Sprintf("%s (%d)", seat.Name, seat.Namesake)
+	}
 
 	since := terminal.Text("cli/user-since", "day", italy.Day(seat.MemberSince.AsTime()))
 	return fmt.Sprintf("%s (%d), %s", seat.Name, seat.Namesake, since)
