@@ -434,6 +434,7 @@ func TestRequestOfOneBecomesThatOfThoseWhoWereThere(t *testing.T) {
 	}{
 		"one came back, one looked in": {[]proto.Message{leaves("u1"), arrival("u1", "u2"), leaves("u2")}, []string{"p1", "u1"}},
 		"she came back as a duplicate": {[]proto.Message{leaves("u1"), arrival("u2"), merging("u2", "u1")}, []string{"p1", "u1"}},
+		"her duplicate came later":     {[]proto.Message{arrival("u2"), merging("u2", "u1")}, []string{"p1", "u1"}},
 		"she was marked by mistake":    {[]proto.Message{wasNotThere, arrival("u1")}, []string{"p1"}},
 	} {
 		e, hours := plannedEvenings(t), firstHours

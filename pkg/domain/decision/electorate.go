@@ -87,18 +87,17 @@ type Attendance struct {
 	Seq uint64
 	// At is the time of the participant's last arrival or departure.
 	At time.Time
-	// Earlier has the times of her arrivals and departures before that.
-	Earlier []time.Time
+	// Moves has the times of all her arrivals and departures, as far as they are known.
+	Moves []time.Time
 }
 
 // wasHereAt undoes each later move.
 func (a Attendance) wasHereAt(at time.Time) bool {
 	wasHere := a.Here
-	for _, movedAt := range slices.Backward(append(slices.Clip(a.Earlier), a.At)) {
-		if !movedAt.After(at) {
-			break
+	for _, movedAt := range a.Moves {
+		if movedAt.After(at) {
+			wasHere = !wasHere
 		}
-		wasHere = !wasHere
 	}
 	return wasHere
 }

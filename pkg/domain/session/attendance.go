@@ -190,7 +190,7 @@ func (s *State) evolveAttendanceCorrected(e *eventv1.AttendanceCorrected, f deci
 		}
 		s.applyAttendance(entry, f.Seq, at)
 		seat := &s.Seats[s.attendeeIndex(entry.Participant)]
-		seat.copyMoves(before)
+		seat.keepMoves(before)
 		if before.Absent && entry.Absent {
 			continue // only the apologies changed
 		}

@@ -112,14 +112,18 @@ func (s *State) applyMerge(duplicate Seat, first string, seq uint64, at time.Tim
 	}
 
 	entry := &s.Seats[s.attendeeIndex(first)]
+	wasAway := entry.Left
 	entry.addStayOf(duplicate)
+	if entry.Left != wasAway { // the duplicate's entry keeps her stay until now
+		entry.Moves = append(slices.Clip(entry.Moves), at)
+	}
 	record.combined = *entry
 	s.merges = append(slices.Clip(s.merges), record)
 
 	s.applyDeparture(&eventv1.ParticipantLeft{Participant: duplicate.Participant, MergedInto: first}, seq, at)
 	if s.Phase == Closed { // a vote can outlast its meeting, and no one leaves that
 		entry = &s.Seats[s.attendeeIndex(duplicate.Participant)]
-		entry.copyMoves(Seat{MovedSeq: duplicate.MovedSeq})
+		entry.MovedSeq, entry.MovedAt = duplicate.MovedSeq, time.Time{}
 	}
 }
 
@@ -140,10 +144,7 @@ func (s *Seat) addStayOf(other Seat) {
 	}
 	if s.Absent || s.Left && (!other.Left || other.MovedAt.After(s.MovedAt)) {
 		s.Left, s.LeftAt, s.Elsewhere, s.Untimed = other.Left, other.LeftAt, other.Elsewhere, other.Untimed
-		if !s.Absent && !s.MovedAt.IsZero() { // her stay under this seat has ended, and comes before the other
-			other.EarlierMoves = slices.Concat(s.EarlierMoves, []time.Time{s.MovedAt}, other.EarlierMoves)
-		}
-		s.copyMoves(other)
+		s.MovedSeq, s.MovedAt = other.MovedSeq, other.MovedAt
 	}
 	s.Absent, s.Excused = false, false
 }
@@ -180,6 +181,9 @@ func (s *State) takeMerge(duplicate Seat) merge {
 func (s *State) earlierMerge(duplicate Seat) merge {
 	record := merge{duplicate: duplicate, combined: Seat{MovedSeq: duplicate.MovedSeq}}
 	record.duplicate.Left, record.duplicate.MergedInto, record.duplicate.MergedHere = !duplicate.MergedHere, "", false
+	if n := len(duplicate.Moves); duplicate.MergedHere && n > 0 {
+		record.duplicate.Moves = duplicate.Moves[:n-1]
+	}
 	if i := s.attendeeIndex(duplicate.MergedInto); i >= 0 && s.Seats[i].Seq != duplicate.MovedSeq {
 		record.first = new(s.Seats[i])
 	}
@@ -196,7 +200,7 @@ func (s *State) restoreSeat(was Seat, seq uint64, at time.Time) {
 			was.LeftAt = was.LeftEarlyAt()
 			s.applyDeparture(&eventv1.ParticipantLeft{Participant: was.Participant}, seq, at)
 		}
-		was.copyMoves(Seat{MovedSeq: seq, MovedAt: at})
+		was.MovedSeq, was.MovedAt = seq, at
 	}
 	*entry = was
 }

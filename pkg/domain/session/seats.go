@@ -41,13 +41,13 @@ type Seat struct {
 	// arrived or left. It is 0 if the person never came.
 	MovedSeq uint64
 	MovedAt  time.Time // when the person last arrived at or left the meeting, or zero if they never came
-	// EarlierMoves has the times of her arrivals and departures before MovedAt. Copies of the seat share it.
-	EarlierMoves []time.Time
+	// Moves has the time of each change of Left under this id. Copies of the seat share it.
+	Moves []time.Time
 }
 
 // Attendance returns the seat as a decision sees it.
 func (s Seat) Attendance() decision.Attendance {
-	return decision.Attendance{Participant: s.Participant, Here: !s.Left, Seq: s.MovedSeq, At: s.MovedAt, Earlier: s.EarlierMoves}
+	return decision.Attendance{Participant: s.Participant, Here: !s.Left, Seq: s.MovedSeq, At: s.MovedAt, Moves: s.Moves}
 }
 
 // Attended reports whether the person came to the session at any time. It is false for a duplicate that was merged into
@@ -245,7 +245,6 @@ func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at tim
 	}
 
 	entry := &s.Seats[i]
-	neverCame := entry.Absent || e.Absent
 	entry.Offices, entry.Absent, entry.Excused, entry.Elsewhere = e.Offices, e.Absent, e.Excused, e.Elsewhere
 	if entry.MergedInto != "" { // a device without a connection has seated a duplicate, which is then merged anew
 		s.takeMerge(*entry)
@@ -253,8 +252,8 @@ func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at tim
 	entry.MergedInto, entry.MergedHere = "", false
 	entry.CameAt, entry.LeftAt = timeOrZero(e.CameAt), timeOrZero(e.LeftAt)
 	entry.setAway(e.Absent, seq, at)
-	if neverCame { // her earlier moves were a wrong mark and its correction
-		entry.EarlierMoves = nil
+	if e.Absent { // any arrival was a wrong mark
+		entry.Moves = nil
 	}
 	if s.WrittenLater {
 		entry.dropTimes()
@@ -287,16 +286,15 @@ func (s *State) applyDeparture(e *eventv1.ParticipantLeft, seq uint64, at time.T
 func (s *Seat) dropTimes() { s.Untimed, s.CameAt, s.LeftAt = true, time.Time{}, time.Time{} }
 
 func (s *Seat) setAway(away bool, seq uint64, at time.Time) {
-	if s.Left == away {
-		return
+	if s.Left != away {
+		s.Left, s.MovedSeq, s.MovedAt, s.Moves = away, seq, at, append(slices.Clip(s.Moves), at)
 	}
-
-	if !s.MovedAt.IsZero() {
-		s.EarlierMoves = append(slices.Clip(s.EarlierMoves), s.MovedAt)
-	}
-	s.Left, s.MovedSeq, s.MovedAt = away, seq, at
 }
 
-func (s *Seat) copyMoves(from Seat) {
-	s.MovedSeq, s.MovedAt, s.EarlierMoves = from.MovedSeq, from.MovedAt, from.EarlierMoves
+// keepMoves makes a changed entry count as no arrival or departure.
+func (s *Seat) keepMoves(before Seat) {
+	s.MovedSeq, s.MovedAt = before.MovedSeq, before.MovedAt
+	if !s.Absent {
+		s.Moves = before.Moves
+	}
 }

@@ -578,7 +578,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		// Unchanged presence must not count as a new arrival or departure.
 		isPresenceUnchanged := !entry.Guest && oldIndex >= 0 && old.Seats[oldIndex].Left == entry.Absent
 		if isPresenceUnchanged {
-			s.Seats[len(s.Seats)-1].copyMoves(old.Seats[oldIndex])
+			s.Seats[len(s.Seats)-1].keepMoves(old.Seats[oldIndex])
 		}
 	}
 
