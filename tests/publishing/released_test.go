@@ -26,11 +26,16 @@ var afterReleasedFolders = time.Date(2027, time.January, 15, 11, 0, 0, 0, time.U
 // correctedResults matches, for a folder, the released results that compatibility.md names as wrong. The department in
 // "phones" has no decision on planning, and Table 3 counted it as the answer "Other". It also has a decision that
 // still waits for the management, and was counted as due later. Its groups have no area, which the rows on areas
-// counted as a no. One of its disputes was settled by a member who refuses to be quoted.
+// counted as a no. One of its disputes was settled by a member who refuses to be quoted. In three decisions a side
+// counted as having no say, although a person without a side may have had one.
 var correctedResults = map[string]*regexp.Regexp{
 	"phones": regexp.MustCompile(`/GetTable3\?.*\.(tooFew|rows\[\d\]\.(evidenced|sampled|finite|worstCase)\.\w+)$` +
 		`|/GetTable3\?.*\.rows\[1[123]\]\.(missing|(evidenced|sampled|possible|finite|worstCase)\.\w+)$` +
-		`|/prova-5:s\S*\.disputes\[0\]\.how$`),
+		`|/prova-5:s\S*\.disputes\[0\]\.how$` +
+		`|/roles\.decisions\[(16\]\.roles\[7|24\]\.roles\[(6|11)|27\]\.roles\[8)\]\.\w+$` +
+		`|/prova-17:s:d1/why/users:strict\.|/prova-21:s:d3/why/users:strict\.(obstacles|decisiveWithout)$` +
+		`|/ListRoleLedger\?.*\.rows\[0\]\.(included|distribution\.none|reasons\.absent|shares\[\d\]\.[\w.]+)$` +
+		`|/ListFindings\?.*\.findings\[19\]\.groups$`),
 }
 
 // retiredResults matches what the changelog has removed: a method, the names of earlier rules, the overall role, and
