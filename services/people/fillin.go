@@ -62,8 +62,9 @@ type Lost struct {
 	Recipient func(workspace, survey string, number int) bool
 }
 
-// EndLostSeats ends the lost seats and invitations in dir, and returns how many seats gave access. It is idempotent. The
-// keys of their names and texts stay, because the operator may yet restore a newer record that has them.
+// EndLostSeats ends the lost seats in dir, deletes the lost recipients of surveys, and dates the merges now. It returns
+// how many seats gave access, and can be repeated. The keys of their names and texts stay, because the operator may yet
+// restore a newer record that has them.
 func EndLostSeats(ctx context.Context, dir string, lost Lost) (ended int, err error) {
 	db, err := accountdb.OpenStopped(ctx, dir)
 	if err != nil {
