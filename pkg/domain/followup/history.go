@@ -60,7 +60,8 @@ type History struct {
 
 	terms Terms
 	// grantedAt is the first yes since the last no, so that repeating a yes gains no time.
-	grantedAt time.Time
+	grantedAt      time.Time
+	isLastAnswerNo bool
 }
 
 // Fold returns the history of an outcome, given its acts in the order of the log.
@@ -102,7 +103,7 @@ func (h *History) read(act *Act) {
 	case eventv1.ActKind_ACT_KIND_SENT:
 		h.Sending = cmp.Or(h.Sending, act)
 	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		h.Answer = cmp.Or(h.Answer, act)
+		h.readAnswer(act)
 	case eventv1.ActKind_ACT_KIND_PASSED_ON:
 		h.PassedOn = act
 	case eventv1.ActKind_ACT_KIND_STOPPED_WAITING:
@@ -116,6 +117,14 @@ func (h *History) read(act *Act) {
 	case eventv1.ActKind_ACT_KIND_DOUBTED:
 		h.Doubts = append(h.Doubts, act)
 	}
+}
+
+// readAnswer keeps the first yes since the last no or, without any yes, the first no. A no after a yes is the ending.
+func (h *History) readAnswer(act *Act) {
+	if h.Answer == nil || (isGrant(*act) && h.isLastAnswerNo) {
+		h.Answer = act
+	}
+	h.isLastAnswerNo = !isGrant(*act)
 }
 
 // ending returns no stage for an outcome that is neither refused nor stopped. Acts of RecordAct overtake nothing, so

@@ -44,6 +44,36 @@ func TestOfflineStepYieldsToALaterOne(t *testing.T) {
 	}
 }
 
+func TestAnswerOfPastMinutesIsTheYesThatStands(t *testing.T) {
+	const yes, no = followup.StepYes, followup.StepNo
+	imported := func(a *followup.Act) { a.WrittenAt = nil }
+
+	for name, test := range map[string]struct {
+		answers   []followup.Step
+		wantStage followup.Stage
+		wantHour  int
+	}{
+		"no, yes":      {[]followup.Step{no, yes}, followup.Accepted, 1},
+		"no, in part":  {[]followup.Step{no, followup.StepInPart}, followup.AcceptedInPart, 1},
+		"no, yes, yes": {[]followup.Step{no, yes, yes}, followup.Accepted, 1},
+		"yes, no, yes": {[]followup.Step{yes, no, yes}, followup.Accepted, 2},
+		"no, yes, no":  {[]followup.Step{no, yes, no}, followup.Reversed, 1},
+		"no, no":       {[]followup.Step{no, no}, followup.Refused, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var acts record
+			for hour, step := range test.answers {
+				acts = acts.with(hour, step, imported)
+			}
+
+			h := followup.Fold(request, acts)
+			if h.Stage != test.wantStage || h.Answer.At.Hour() != test.wantHour {
+				t.Errorf("Fold = %s with the answer of hour %d, want %s and %d", h.Stage, h.Answer.At.Hour(), test.wantStage, test.wantHour)
+			}
+		})
+	}
+}
+
 func TestPromisedDayOutlastsASecondYes(t *testing.T) {
 	promised := record{}.with(9, followup.StepYes, byLink).with(9, followup.StepPromised, byLink, inMarch)
 	for step, want := range map[followup.Step]string{followup.StepYes: "2027-03-01", followup.StepNo: ""} {
