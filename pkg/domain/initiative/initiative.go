@@ -98,7 +98,7 @@ type State struct {
 	unmergeSeqByID map[string]uint64
 	// sharedSinceSeq holds the log sequence of the first merge into a participant.
 	sharedSinceSeq map[string]uint64
-	lastMerge      lastMerge
+	lastSeatChange seatChange
 	// Delegations holds the delegates of each organisation, by the organisation's participant id.
 	Delegations map[string]Delegation
 	// anyForgotten is true if at least one member was erased. It is cached because every command checks it.
@@ -172,7 +172,8 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		facts, err := s.mergeParticipants(c.MergeSeats)
 		return decider.Events(at, facts...), err
 	case *commandv1.Command_SplitSeats:
-		return emit(s.splitParticipants(c.SplitSeats))
+		facts, err := s.splitParticipants(c.SplitSeats)
+		return decider.Events(at, facts...), err
 	case *commandv1.Command_EndMembership:
 		return emit(s.endMembership(c.EndMembership, cmd.Actor))
 	case *commandv1.Command_ResumeMembership:

@@ -36,6 +36,8 @@ type Member struct {
 	// Consents holds the member's latest answer to each privacy consent, in the order in which they were first
 	// recorded.
 	Consents []Consent
+	// consentsBeforeMerge are those from when no other seat was merged into this one. States share the slice.
+	consentsBeforeMerge []Consent
 	// HeardRoomQuestion is true once the member was in the room when it was asked about the minutes.
 	HeardRoomQuestion bool
 	// Guest is true for a visitor, who has a name and consents like a member, and nothing else. See guest.go.

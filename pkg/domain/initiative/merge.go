@@ -84,43 +84,7 @@ func (s *State) mergeParticipants(c *commandv1.MergeSeats) ([]proto.Message, err
 	return append([]proto.Message{merged}, carriedRefusals(&later, &earlier)...), nil
 }
 
-// carriedRefusals repeats a duplicate's refusals for the first seat, under which the person is shown from now on. Only a
-// later yes of her own there stays.
-func carriedRefusals(duplicate, first *Member) (refusals []proto.Message) {
-	for _, code := range []string{NameInMinutes, WordsInMinutes, CapacityBesideName} {
-		refusal, answer := duplicate.ConsentSource(code), first.ConsentSource(code)
-		hasChangedHerMind := answer.Kind == OwnAnswer && answer.At.After(refusal.At)
-		isRefusedAsFirmly := first.SaysNo(code) && (answer.Kind == OwnAnswer || refusal.Kind != OwnAnswer)
-		if duplicate.SaysNo(code) && !isRefusedAsFirmly && !hasChangedHerMind {
-			version := duplicate.Consents[duplicate.consentIndex(code)].Version
-			refusals = append(refusals, &eventv1.ConsentStated{Participant: first.Participant, Consent: code, Version: version})
-		}
-	}
-	return refusals
-}
-
-// lastMerge lets the refusals that a merge carries, which follow it in its commit, find their duplicate.
-type lastMerge struct {
-	seq       uint64
-	duplicate string
-}
-
-// evolveConsent gives a carried refusal the source that it had, so that a facilitator cannot reverse the member's own.
-func (s *State) evolveConsent(answer *eventv1.ConsentStated, f decider.Fact) {
-	i, isMember := s.indexByID[answer.Participant]
-	if !isMember {
-		return
-	}
-
-	source := consentSource(f, answer)
-	if duplicate := s.lastMerge.duplicate; s.lastMerge.seq == f.Seq && s.canonicalIDs[duplicate] == answer.Participant {
-		source = s.Members[s.indexByID[duplicate]].ConsentSource(answer.Consent)
-		source.CarriedFrom = duplicate
-	}
-	s.Members[i].setConsent(answer, source)
-}
-
-func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error) {
+func (s *State) splitParticipants(c *commandv1.SplitSeats) ([]proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.From)); err != nil {
 		return nil, err
 	}
@@ -134,11 +98,19 @@ func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error
 		return nil, nil
 	}
 
-	return &eventv1.SeatsSplit{Participant: pair.second, From: pair.first}, nil
+	facts := []proto.Message{&eventv1.SeatsSplit{Participant: pair.second, From: pair.first}}
+	if areMerged {
+		facts = append(facts, separatedConsents(s.mustMember(pair.second), s.mustMember(s.CanonicalID(pair.second)))...)
+	}
+	return facts, nil
 }
 
 func (s *State) evolveMerged(e *eventv1.SeatsMerged, f decider.Fact) {
-	s.lastMerge = lastMerge{f.Seq, e.Participant}
+	s.lastSeatChange = seatChange{seq: f.Seq, duplicate: e.Participant}
+	if first := s.mustMember(e.Into); len(s.IDsOf(e.Into)) == 1 {
+		first.consentsBeforeMerge = slices.Clone(first.Consents)
+	}
+
 	s.editMerges(func() {
 		s.mergedInto[e.Participant] = e.Into
 		s.sharedSinceSeq[e.Into] = cmp.Or(s.sharedSinceSeq[e.Into], f.Seq)
@@ -147,14 +119,8 @@ func (s *State) evolveMerged(e *eventv1.SeatsMerged, f decider.Fact) {
 }
 
 func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
-	// The refusals stay, but they were another person's, so a facilitator can ask again.
-	for _, member := range s.Members {
-		for i, consent := range member.Consents {
-			if consent.Source.CarriedFrom == e.Participant {
-				member.Consents[i].Source = Source{Kind: EnteredAnswer, At: consent.Source.At}
-			}
-		}
-	}
+	s.lastSeatChange = seatChange{seq: f.Seq, duplicate: e.Participant, isSplit: true}
+	first := s.CanonicalID(e.Participant)
 
 	s.editMerges(func() {
 		if s.mergedInto[e.Participant] != "" {
@@ -168,6 +134,8 @@ func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 			s.differentPeople[s.orderedPair(e.Participant, e.From)] = true
 		}
 	})
+
+	s.reassignCarriedRefusals(s.mustMember(first))
 }
 
 // editMerges first replaces the maps with copies, because other goroutines may be reading the previous state.

@@ -1,0 +1,75 @@
+package initiative_test
+
+import (
+	"testing"
+
+	"tavolo/pkg/domain/decider/decidertest"
+	"tavolo/pkg/domain/initiative"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+var leader = &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+
+func nameConsent(participant string, given bool) *eventv1.ConsentStated {
+	return &eventv1.ConsentStated{Participant: participant, Consent: initiative.NameInMinutes, Given: given, Version: 3}
+}
+
+func ownNameConsent(participant string, given bool) *eventv1.Commit {
+	member := &eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	return decidertest.By(member, nameConsent(participant, given))
+}
+
+func enterYes(participant string) *commandv1.Command {
+	return decidertest.Asked(leader, &commandv1.StateConsents{
+		Participant: participant, Consents: []*eventv1.ConsentStated{nameConsent(participant, true)},
+	})
+}
+
+func TestSplitSeats_GivesBothSeatsANoOfTheMerge(t *testing.T) {
+	t.Parallel()
+
+	merged := scenario(t).Given(opened, u1, u2, nameConsent("u1", true), nameConsent("u2", true), mergedTwo)
+	merged.When(splitTwo).Then(splitAgain)
+	merged.Given(ownNameConsent("u1", false)).When(splitTwo).Then(splitAgain, nameConsent("u2", false))
+
+	refusedBefore := scenario(t).Given(opened, u1, u2, nameConsent("u1", false), nameConsent("u2", true), mergedTwo)
+	refusedBefore.When(splitTwo).Then(splitAgain)
+}
+
+func TestSplitSeats_GivesNeitherSeatAYesOfTheMerge(t *testing.T) {
+	t.Parallel()
+
+	scenario(t).Given(opened, u1, u2, nameConsent("u1", false), mergedTwo, ownNameConsent("u1", true)).
+		When(splitTwo).Then(splitAgain, nameConsent("u1", false))
+
+	unasked := nameConsent("u1", false)
+	unasked.Unasked = true
+	scenario(t).Given(opened, u1, u2, mergedTwo, ownNameConsent("u1", true)).When(splitTwo).Then(splitAgain, unasked)
+}
+
+func TestSplitSeats_LetsAFacilitatorAskOnlyWhoDoesNotAnswerHerself(t *testing.T) {
+	t.Parallel()
+
+	split := decidertest.By(leader, splitAgain, nameConsent("u2", false))
+	scenario(t).Given(opened, u1, u2, ownNameConsent("u2", true), mergedTwo, ownNameConsent("u1", false), split).
+		When(enterYes("u2")).Refused("initiative/consent-of-another")
+	scenario(t).Given(opened, u1, u2, mergedTwo, ownNameConsent("u1", false), split).
+		When(enterYes("u2")).Then(nameConsent("u2", true))
+
+	restored := decidertest.By(leader, splitAgain, nameConsent("u1", false))
+	scenario(t).Given(opened, u1, u2, ownNameConsent("u1", false), mergedTwo, ownNameConsent("u1", true), restored).
+		When(enterYes("u1")).Refused("initiative/consent-of-another")
+}
+
+func TestSplitSeats_KeepsTheRefusalOfAThirdSeat(t *testing.T) {
+	t.Parallel()
+
+	u3 := &eventv1.ParticipantEnrolled{Participant: "u3", Ref: sealed}
+	threeSeats := scenario(t).Given(opened, u1, u2, u3, ownNameConsent("u2", false), ownNameConsent("u3", false),
+		decidertest.By(leader, mergedTwo, nameConsent("u1", false)), &eventv1.SeatsMerged{Participant: "u3", Into: "u1"})
+
+	twoSeats := threeSeats.Given(splitAgain)
+	twoSeats.When(enterYes("u1")).Refused("initiative/consent-of-another")
+	twoSeats.Given(&eventv1.SeatsSplit{Participant: "u3", From: "u1"}).When(enterYes("u1")).Then(nameConsent("u1", true))
+}
