@@ -414,6 +414,16 @@ CREATE TABLE IF NOT EXISTS admitted (
 	PRIMARY KEY (account, holder, admission)
 ) STRICT, WITHOUT ROWID;
 
+-- Merges that their person has proved with her recovery words since the last restore.
+CREATE TABLE IF NOT EXISTS proved_merge (
+	workspace   TEXT NOT NULL,
+	initiative  TEXT NOT NULL,
+	participant TEXT NOT NULL,
+	PRIMARY KEY (workspace, initiative, participant),
+	FOREIGN KEY (workspace, initiative, participant) REFERENCES merged (workspace, initiative, participant)
+		ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
 -- Merges that a facilitator made.
 CREATE TABLE IF NOT EXISTS merge_notice (
 	workspace   TEXT NOT NULL,

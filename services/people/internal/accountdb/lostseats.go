@@ -2,6 +2,7 @@ package accountdb
 
 import (
 	"database/sql"
+	"errors"
 
 	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -74,8 +75,11 @@ func (c Conn) DeleteLostOrganisations(isLost func(workspace, survey string, numb
 	return nil
 }
 
-// RenewMerges dates the merges of a workspace, or of all, now. A restore may have lost their splits, so an erasure that
-// was requested earlier must not follow them.
+// RenewMerges dates the merges of a workspace, or of all, now, and forgets their proofs. A restore may have lost their
+// splits, so an erasure that was requested earlier must not follow them.
 func (c Conn) RenewMerges(workspace string) error {
-	return c.Exec(`UPDATE merged SET created = ? WHERE ? IN ('', workspace)`, c.db.Now().Unix(), workspace)
+	return errors.Join(
+		c.Exec(`UPDATE merged SET created = ? WHERE ? IN ('', workspace)`, c.db.Now().Unix(), workspace),
+		c.Exec(`DELETE FROM proved_merge WHERE ? IN ('', workspace)`, workspace),
+	)
 }

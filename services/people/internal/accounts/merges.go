@@ -3,6 +3,7 @@ package accounts
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -132,8 +133,11 @@ func (m merges) insert(tx *accountdb.Tx, req *peoplev1.SetMergedRequest, duplica
 	case err != nil:
 		return err
 	case isProved:
-		return tx.Exec(`DELETE FROM merge_notice WHERE workspace = ? AND initiative = ? AND participant = ?`,
-			req.Workspace, req.Initiative, duplicate)
+		seat := []any{req.Workspace, req.Initiative, duplicate}
+		return errors.Join(
+			tx.Exec(`INSERT OR IGNORE INTO proved_merge (workspace, initiative, participant) VALUES (?, ?, ?)`, seat...),
+			tx.Exec(`DELETE FROM merge_notice WHERE workspace = ? AND initiative = ? AND participant = ?`, seat...),
+		)
 	}
 
 	return tx.Exec(`INSERT OR REPLACE INTO merge_notice (workspace, initiative, participant, id, merged_by)

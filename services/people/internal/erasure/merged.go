@@ -27,8 +27,8 @@ func (p erasurePlan) followedMerges() mergeCondition {
 	if p.repeated {
 		return noMerge
 	}
-	return mergeCondition(fmt.Sprintf(`known AND (created <= %d OR NOT EXISTS (SELECT 1 FROM merge_notice AS notice
-		WHERE notice.workspace = ?1 AND notice.initiative = ?2 AND notice.participant = merged.participant))`, p.askedAt))
+	return mergeCondition(fmt.Sprintf(`known AND (created <= %d OR EXISTS (SELECT 1 FROM proved_merge AS proof
+		WHERE proof.workspace = ?1 AND proof.initiative = ?2 AND proof.participant = merged.participant))`, p.askedAt))
 }
 
 // person has the accounts and seats that merges join.

@@ -125,17 +125,39 @@ func TestConfirmationAfterTheRequestAddsNoOne(t *testing.T) {
 	wantDueSeats(s, Pseudonym(dina))
 }
 
-func TestRequestBeforeARestoreFollowsNoMerge(t *testing.T) {
+func proveMerge(s *Server, duplicate, first string) {
+	Must(s, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
+		Workspace: "dsm", Initiative: "orari", Merged: map[string]string{duplicate: first}, Proved: []string{duplicate},
+	})
+}
+
+func TestRequestFollowsALaterProvedMerge(t *testing.T) {
 	t.Parallel()
 	s := StartWithLink(t)
 	both := s.Enrol("orari", "u8", "u9")
-	merge(s, both[1], both[0])
 	requestErasure(s, requestFor(both[0]))
 
-	s.Stop()
-	OK(people.EndLostSeats(t.Context(), s.Dir, people.Lost{Participant: func(string, string) bool { return false }}))(t)
-	s.Restart()
-	wantDueSeats(s, both[0])
+	s.AdvanceClock(Day)
+	proveMerge(s, both[1], both[0])
+	wantDueSeats(s, both...)
+}
+
+func TestRequestBeforeARestoreFollowsNoMerge(t *testing.T) {
+	t.Parallel()
+	for name, join := range map[string]func(*Server, string, string){"by a facilitator": merge, "proved": proveMerge} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := StartWithLink(t)
+			both := s.Enrol("orari", "u8", "u9")
+			join(s, both[1], both[0])
+			requestErasure(s, requestFor(both[0]))
+
+			s.Stop()
+			OK(people.EndLostSeats(t.Context(), s.Dir, people.Lost{Participant: func(string, string) bool { return false }}))(t)
+			s.Restart()
+			wantDueSeats(s, both[0])
+		})
+	}
 }
 
 func TestErasedSeatJoinsNoOthers(t *testing.T) {

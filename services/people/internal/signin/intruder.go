@@ -206,6 +206,12 @@ func (i intrusion) reopenMerges() error {
 			return err
 		}
 
+		err = i.tx.Exec(`DELETE FROM proved_merge WHERE workspace = ? AND initiative = ? AND participant = ?`,
+			m.workspace, m.initiative, m.participant)
+		if err != nil {
+			return err
+		}
+
 		devices, err := i.tx.Query(`SELECT id FROM device JOIN membership USING (account)
 			WHERE workspace = ? AND initiative = ?`, m.workspace, m.initiative).Strings()
 		if err != nil {
