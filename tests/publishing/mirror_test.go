@@ -26,6 +26,7 @@ import (
 	"tavolo/pkg/formats/doc"
 	"tavolo/pkg/formats/feed"
 	"tavolo/pkg/testkit/testclock"
+	"tavolo/pkg/text/placeholder"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	. "tavolo/tests/systemtest"
@@ -160,7 +161,8 @@ func (m *mirror) fromFeed(id string) account {
 		return account{}
 	}
 
-	result := account{Wording: entry.Summary.Wording, Label: loc.Outcome(entry.Summary).Text}
+	wording := placeholder.Wording("en", entry.Summary.Wording)
+	result := account{Wording: wording, Label: loc.Outcome(entry.Summary).Text}
 	for _, side := range entry.Roles {
 		if side.Who == role.StrictUsers {
 			result.Role = side.Role

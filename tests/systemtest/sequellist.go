@@ -221,6 +221,8 @@ var otherSequels = []Sequel{
 			Source: ClearText("Lo statuto"), Decisions: []string{s.ID},
 		}, &commandv1.SetStandingRule{Workspace: s.Workspace, Initiative: s.Group})
 	}},
+	{Name: "an erased wording", On: ByVote, play: (*stage).eraseWording},
+	{Name: "an erased request", On: ByOneMember, play: (*stage).eraseWording},
 	{Name: "released again", On: ByVote, play: func(s *stage) {
 		s.send(clerk, &commandv1.ReleaseVote{Workspace: s.Workspace, Decision: s.ID})
 	}},

@@ -3,6 +3,7 @@ package systemtest
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -10,6 +11,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/followup"
 	"tavolo/pkg/domain/italy"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -73,6 +75,24 @@ func (s *stage) send(actor *eventv1.Actor, commands ...proto.Message) {
 }
 
 func (s *stage) lead(commands ...proto.Message) { s.send(facilitator, commands...) }
+
+// eraseWording goes through the gateway, which finds the keys and the decisions.
+func (s *stage) eraseWording() {
+	forget := &commandv1.ForgetWording{Workspace: s.Workspace, Initiative: s.Group, Reason: ClearText("Chiesto.")}
+	listing := &apiv1.ListWordingsRequest{Workspace: s.Workspace, Initiative: s.Group, OfSession: s.Session}
+	for _, wording := range MustCallAs[apiv1.ListWordingsResponse](s.srv.Operator(), listing).Wordings {
+		if slices.Contains(wording.Kinds, "decision") {
+			forget.Wordings = append(forget.Wordings, wording.Ids...)
+		}
+	}
+
+	if code := s.srv.Operator().Call(forget, &commandv1.Receipt{}); code != "" {
+		s.refusal = fmt.Errorf("%T: %s", forget, code)
+		return
+	}
+	awaitViews(s.srv.T, s.srv.operator, s.Workspace)
+	s.After(forget, s.isInMeeting)
+}
 
 func (s *stage) reopened(play func()) {
 	s.whileOpen(&commandv1.ReopenSession{Workspace: s.Workspace, Session: s.Session}, s.Session, play)

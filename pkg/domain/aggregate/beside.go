@@ -38,6 +38,7 @@ import (
 //	DeclareCapacity    records a participant's stakeholder group in sessions, their agreements and open votes
 //	CorrectDecision    ends the approval of the minutes, like the other corrections, and treats tasks as corrects does
 //	CorrectSession     notes in each outcome whether it raises a role, and so does CorrectContributions
+//	ForgetWording      notes the erasure in the decisions whose feed entries showed the text
 //	AdoptMinutes       catches up with sides and merges, as several commands do (followpeople.go)
 //
 // The count of an agreement's answers can let an approval lapse (minutesread.go), and a command that was written without
@@ -108,6 +109,8 @@ func sideEffectsByCommand(
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SetStandingRule:
 		return applyDefaultVotingRule(target, c.SetStandingRule, ownEvents, load)
+	case *commandv1.Command_ForgetWording:
+		return noteErasedTexts(keysWithin(target.Key, Decision, c.ForgetWording.Decisions), at), nil
 	case *commandv1.Command_MergeSeats:
 		return lowerDuplicateHands(target.Key, c.MergeSeats, ownEvents[0].GetSeatsMerged(), load, at)
 	case *commandv1.Command_EndMembership:
@@ -261,7 +264,7 @@ func involvesOthers(cmd *commandv1.Command) bool {
 	}
 
 	switch cmd.Of.(type) {
-	case *commandv1.Command_SetStandingRule,
+	case *commandv1.Command_SetStandingRule, *commandv1.Command_ForgetWording,
 		*commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats,
 		*commandv1.Command_EndMembership:
 		return true
@@ -320,6 +323,8 @@ func keysOfOthers(target Key, cmd *commandv1.Command, load Load) ([]Key, error) 
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
 		return keysOfMerge(target, cmd, load)
+	case *commandv1.Command_ForgetWording:
+		return keysWithin(target, Decision, c.ForgetWording.Decisions), nil
 	case *commandv1.Command_EndMembership:
 		return keysWithin(target, Session, c.EndMembership.Sessions), nil
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting, *commandv1.Command_RecordAgreement,

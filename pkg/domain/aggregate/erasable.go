@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -196,4 +197,11 @@ func (ws Wordings) WithEarlier(ids []string) (chosen Wordings) {
 		}
 	}
 	return chosen
+}
+
+func noteErasedTexts(decisions []Key, at *timestamppb.Timestamp) (changes []SideEffect) {
+	for _, key := range decisions {
+		changes = append(changes, SideEffect{key, decider.Events(at, &eventv1.OutcomeTextErased{})})
+	}
+	return changes
 }

@@ -49,8 +49,8 @@ var lifeCycle = map[string]string{
 	"decision unknown":      "decision_posed",
 	"decision posed":        "outcome_compared member_asked proxy_given decision_posed charter_written standing_rule_applied round_begun proposal_amended voting_opened act_recorded decision_corrected decision_struck " + disputes,
 	"decision open":         "outcome_compared standing_rule_applied ballot_paper_taken box_unlocked sources_consulted proxy_given round_begun proposal_amended presence_noted elector_joined elector_merged elector_split capacity_noted proxy_taken_back ballot_cast advice_given tally_reported consensus_claimed voting_closed voting_stopped voting_resumed voting_cancelled act_recorded decision_corrected decision_struck " + disputes,
-	"decision closed":       "outcome_compared vote_released elector_merged elector_split sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_carried_over act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
-	"decision asked":        "outcome_compared agreement_answers_counted act_recorded act_carried_over act_taken_back confirmation_requested decision_corrected decision_struck",
+	"decision closed":       "outcome_compared outcome_text_erased vote_released elector_merged elector_split sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_carried_over act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
+	"decision asked":        "outcome_compared outcome_text_erased agreement_answers_counted act_recorded act_carried_over act_taken_back confirmation_requested decision_corrected decision_struck",
 	"decision struck":       "outcome_compared decision_posed decision_corrected",
 	"decision cancelled":    "decision_corrected decision_struck " + disputes,
 

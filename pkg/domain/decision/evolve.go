@@ -35,7 +35,7 @@ func changesMinutes(s *State, event *eventv1.Event) bool {
 
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,
-		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_VoteReleased:
+		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_VoteReleased, *eventv1.Event_OutcomeTextErased:
 		return false
 	case *eventv1.Event_ElectorMerged, *eventv1.Event_ElectorSplit:
 		return s.Phase != Closed

@@ -10,10 +10,11 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// findWordingKeys replaces the client's keys, because the ledger cannot tell whose they are.
+// findWordingKeys replaces the client's keys and decisions, because the ledger cannot tell whose a key is.
 func (api *API) findWordingKeys(ctx context.Context, _ *access.Request, cmd *commandv1.ForgetWording) error {
 	resp, err := bus.Call(ctx, api.Conn, query.WordingKeys,
 		&apiv1.WordingKeysRequest{Workspace: cmd.Workspace, Initiative: cmd.Initiative, Wordings: cmd.Wordings})
 	cmd.Keys = resp.GetKeys()
+	cmd.Decisions = resp.GetDecisions()
 	return err
 }

@@ -286,7 +286,9 @@ func (x *WordingKeysRequest) GetWordings() []string {
 type WordingKeysResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Ids of the keys that are not destroyed yet.
-	Keys          [][]byte `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
+	Keys [][]byte `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
+	// Ids of the decisions whose feed entries show a text with one of these keys.
+	Decisions     []string `protobuf:"bytes,2,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -328,6 +330,13 @@ func (x *WordingKeysResponse) GetKeys() [][]byte {
 	return nil
 }
 
+func (x *WordingKeysResponse) GetDecisions() []string {
+	if x != nil {
+		return x.Decisions
+	}
+	return nil
+}
+
 var File_tavolo_api_v1_wording_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_wording_proto_rawDesc = "" +
@@ -353,9 +362,10 @@ const file_tavolo_api_v1_wording_proto_rawDesc = "" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12\x1a\n" +
-	"\bwordings\x18\x03 \x03(\tR\bwordings\")\n" +
+	"\bwordings\x18\x03 \x03(\tR\bwordings\"G\n" +
 	"\x13WordingKeysResponse\x12\x12\n" +
-	"\x04keys\x18\x01 \x03(\fR\x04keysB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x1c\n" +
+	"\tdecisions\x18\x02 \x03(\tR\tdecisionsB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_wording_proto_rawDescOnce sync.Once

@@ -36,7 +36,9 @@ type ForgetWording struct {
 	// Reason. It must not name a person.
 	Reason *Text `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Ids of the keys to destroy. The gateway sets them and ignores the client's value.
-	Keys          [][]byte `protobuf:"bytes,5,rep,name=keys,proto3" json:"keys,omitempty"`
+	Keys [][]byte `protobuf:"bytes,5,rep,name=keys,proto3" json:"keys,omitempty"`
+	// Ids of the decisions whose feed entries show one of the texts. The gateway sets them and ignores the client's value.
+	Decisions     []string `protobuf:"bytes,6,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -106,6 +108,13 @@ func (x *ForgetWording) GetKeys() [][]byte {
 	return nil
 }
 
+func (x *ForgetWording) GetDecisions() []string {
+	if x != nil {
+		return x.Decisions
+	}
+	return nil
+}
+
 // ReleaseVote records that an earlier version has published a vote before the end of its meeting. Only the server
 // sends it.
 type ReleaseVote struct {
@@ -166,7 +175,7 @@ var File_tavolo_command_v1_wording_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_wording_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/wording.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\"\xae\x01\n" +
+	"\x1ftavolo/command/v1/wording.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\"\xcc\x01\n" +
 	"\rForgetWording\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -174,7 +183,8 @@ const file_tavolo_command_v1_wording_proto_rawDesc = "" +
 	"initiative\x12\x1a\n" +
 	"\bwordings\x18\x03 \x03(\tR\bwordings\x12/\n" +
 	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\x12\x12\n" +
-	"\x04keys\x18\x05 \x03(\fR\x04keys\"G\n" +
+	"\x04keys\x18\x05 \x03(\fR\x04keys\x12\x1c\n" +
+	"\tdecisions\x18\x06 \x03(\tR\tdecisions\"G\n" +
 	"\vReleaseVote\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecisionB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"

@@ -449,6 +449,7 @@ type Event struct {
 	//	*Event_DocumentForgotten
 	//	*Event_WordingForgotten
 	//	*Event_VoteReleased
+	//	*Event_OutcomeTextErased
 	//	*Event_OutcomeCompared
 	//	*Event_RestoreReported
 	//	*Event_RetentionStated
@@ -1623,6 +1624,15 @@ func (x *Event) GetVoteReleased() *VoteReleased {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_VoteReleased); ok {
 			return x.VoteReleased
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetOutcomeTextErased() *OutcomeTextErased {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_OutcomeTextErased); ok {
+			return x.OutcomeTextErased
 		}
 	}
 	return nil
@@ -2874,6 +2884,11 @@ type Event_VoteReleased struct {
 	VoteReleased *VoteReleased `protobuf:"bytes,1000,opt,name=vote_released,json=voteReleased,proto3,oneof"`
 }
 
+type Event_OutcomeTextErased struct {
+	// See OutcomeTextErased.
+	OutcomeTextErased *OutcomeTextErased `protobuf:"bytes,2800,opt,name=outcome_text_erased,json=outcomeTextErased,proto3,oneof"`
+}
+
 type Event_OutcomeCompared struct {
 	// See OutcomeCompared.
 	OutcomeCompared *OutcomeCompared `protobuf:"bytes,1510,opt,name=outcome_compared,json=outcomeCompared,proto3,oneof"`
@@ -3474,6 +3489,8 @@ func (*Event_WordingForgotten) isEvent_Fact() {}
 
 func (*Event_VoteReleased) isEvent_Fact() {}
 
+func (*Event_OutcomeTextErased) isEvent_Fact() {}
+
 func (*Event_OutcomeCompared) isEvent_Fact() {}
 
 func (*Event_RestoreReported) isEvent_Fact() {}
@@ -3730,7 +3747,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xb6u\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\x8dv\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3871,7 +3888,8 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x16contribution_forgotten\x18\xa1\x01 \x01(\v2&.tavolo.event.v1.ContributionForgottenH\x00R\x15contributionForgotten\x12T\n" +
 	"\x12document_forgotten\x18\xa2\x01 \x01(\v2\".tavolo.event.v1.DocumentForgottenH\x00R\x11documentForgotten\x12Q\n" +
 	"\x11wording_forgotten\x18\x84\a \x01(\v2!.tavolo.event.v1.WordingForgottenH\x00R\x10wordingForgotten\x12E\n" +
-	"\rvote_released\x18\xe8\a \x01(\v2\x1d.tavolo.event.v1.VoteReleasedH\x00R\fvoteReleased\x12N\n" +
+	"\rvote_released\x18\xe8\a \x01(\v2\x1d.tavolo.event.v1.VoteReleasedH\x00R\fvoteReleased\x12U\n" +
+	"\x13outcome_text_erased\x18\xf0\x15 \x01(\v2\".tavolo.event.v1.OutcomeTextErasedH\x00R\x11outcomeTextErased\x12N\n" +
 	"\x10outcome_compared\x18\xe6\v \x01(\v2 .tavolo.event.v1.OutcomeComparedH\x00R\x0foutcomeCompared\x12N\n" +
 	"\x10restore_reported\x18\xb4\x01 \x01(\v2 .tavolo.event.v1.RestoreReportedH\x00R\x0frestoreReported\x12N\n" +
 	"\x10retention_stated\x18\xc8\x01 \x01(\v2 .tavolo.event.v1.RetentionStatedH\x00R\x0fretentionStated\x12T\n" +
@@ -4102,79 +4120,80 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*DocumentForgotten)(nil),        // 119: tavolo.event.v1.DocumentForgotten
 	(*WordingForgotten)(nil),         // 120: tavolo.event.v1.WordingForgotten
 	(*VoteReleased)(nil),             // 121: tavolo.event.v1.VoteReleased
-	(*OutcomeCompared)(nil),          // 122: tavolo.event.v1.OutcomeCompared
-	(*RestoreReported)(nil),          // 123: tavolo.event.v1.RestoreReported
-	(*RetentionStated)(nil),          // 124: tavolo.event.v1.RetentionStated
-	(*RetentionReported)(nil),        // 125: tavolo.event.v1.RetentionReported
-	(*SmallCellsSet)(nil),            // 126: tavolo.event.v1.SmallCellsSet
-	(*ContactPublished)(nil),         // 127: tavolo.event.v1.ContactPublished
-	(*PaperCodeGiven)(nil),           // 128: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),       // 129: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotPaperTaken)(nil),         // 130: tavolo.event.v1.BallotPaperTaken
-	(*BoxUnlocked)(nil),              // 131: tavolo.event.v1.BoxUnlocked
-	(*BallotClaimAnswered)(nil),      // 132: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 133: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 134: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 135: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 136: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 137: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 138: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 139: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 140: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 141: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 142: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 143: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 144: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 145: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 146: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 147: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 148: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 149: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 150: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 151: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 152: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 153: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 154: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 155: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 156: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 157: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 158: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 159: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 160: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 161: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 162: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 163: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 164: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 165: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 166: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 167: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 168: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 169: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 170: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 171: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 172: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 173: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 174: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 175: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 176: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 177: tavolo.event.v1.ManagementNamed
-	(*LetterheadWritten)(nil),        // 178: tavolo.event.v1.LetterheadWritten
-	(*RequestExplained)(nil),         // 179: tavolo.event.v1.RequestExplained
-	(*LetterSent)(nil),               // 180: tavolo.event.v1.LetterSent
-	(*LetterLinked)(nil),             // 181: tavolo.event.v1.LetterLinked
-	(*LetterLinkRevoked)(nil),        // 182: tavolo.event.v1.LetterLinkRevoked
-	(*LetterTakenBack)(nil),          // 183: tavolo.event.v1.LetterTakenBack
-	(*TaskReviewed)(nil),             // 184: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 185: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 186: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 187: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 188: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 189: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 190: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 191: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 192: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 193: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 194: tavolo.event.v1.WorkingGroupsAssigned
+	(*OutcomeTextErased)(nil),        // 122: tavolo.event.v1.OutcomeTextErased
+	(*OutcomeCompared)(nil),          // 123: tavolo.event.v1.OutcomeCompared
+	(*RestoreReported)(nil),          // 124: tavolo.event.v1.RestoreReported
+	(*RetentionStated)(nil),          // 125: tavolo.event.v1.RetentionStated
+	(*RetentionReported)(nil),        // 126: tavolo.event.v1.RetentionReported
+	(*SmallCellsSet)(nil),            // 127: tavolo.event.v1.SmallCellsSet
+	(*ContactPublished)(nil),         // 128: tavolo.event.v1.ContactPublished
+	(*PaperCodeGiven)(nil),           // 129: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),       // 130: tavolo.event.v1.PaperCodeTakenBack
+	(*BallotPaperTaken)(nil),         // 131: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 132: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 133: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 134: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 135: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 136: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 137: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 138: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 139: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 140: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 141: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 142: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 143: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 144: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 145: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 146: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 147: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 148: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 149: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 150: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 151: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 152: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 153: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 154: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 155: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 156: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 157: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 158: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 159: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 160: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 161: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 162: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 163: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 164: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 165: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 166: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 167: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 168: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 169: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 170: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 171: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 172: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 173: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 174: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 175: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 176: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 177: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 178: tavolo.event.v1.ManagementNamed
+	(*LetterheadWritten)(nil),        // 179: tavolo.event.v1.LetterheadWritten
+	(*RequestExplained)(nil),         // 180: tavolo.event.v1.RequestExplained
+	(*LetterSent)(nil),               // 181: tavolo.event.v1.LetterSent
+	(*LetterLinked)(nil),             // 182: tavolo.event.v1.LetterLinked
+	(*LetterLinkRevoked)(nil),        // 183: tavolo.event.v1.LetterLinkRevoked
+	(*LetterTakenBack)(nil),          // 184: tavolo.event.v1.LetterTakenBack
+	(*TaskReviewed)(nil),             // 185: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 186: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 187: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 188: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 189: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 190: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 191: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 192: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 193: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 194: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 195: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -4299,87 +4318,88 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	119, // 119: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
 	120, // 120: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
 	121, // 121: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
-	122, // 122: tavolo.event.v1.Event.outcome_compared:type_name -> tavolo.event.v1.OutcomeCompared
-	123, // 123: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	124, // 124: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	125, // 125: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	126, // 126: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	127, // 127: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	128, // 128: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	129, // 129: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	130, // 130: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	131, // 131: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	132, // 132: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	133, // 133: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	134, // 134: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	135, // 135: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	136, // 136: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	137, // 137: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	138, // 138: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	139, // 139: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	140, // 140: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	141, // 141: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	142, // 142: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	143, // 143: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	144, // 144: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	145, // 145: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	146, // 146: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	147, // 147: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	148, // 148: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	149, // 149: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	150, // 150: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	151, // 151: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	152, // 152: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	153, // 153: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	154, // 154: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	155, // 155: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	156, // 156: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	157, // 157: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	158, // 158: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	159, // 159: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	160, // 160: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	161, // 161: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	162, // 162: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	163, // 163: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	164, // 164: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	165, // 165: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	166, // 166: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	167, // 167: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	168, // 168: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	169, // 169: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	170, // 170: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	171, // 171: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	172, // 172: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	173, // 173: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	174, // 174: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	175, // 175: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	176, // 176: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	4,   // 177: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
-	177, // 178: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	178, // 179: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	179, // 180: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
-	180, // 181: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
-	181, // 182: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
-	182, // 183: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
-	183, // 184: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
-	184, // 185: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	185, // 186: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	186, // 187: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	187, // 188: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	188, // 189: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	189, // 190: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	190, // 191: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	191, // 192: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	192, // 193: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	193, // 194: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	194, // 195: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	91,  // 196: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
-	2,   // 197: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
-	198, // [198:198] is the sub-list for method output_type
-	198, // [198:198] is the sub-list for method input_type
-	198, // [198:198] is the sub-list for extension type_name
-	198, // [198:198] is the sub-list for extension extendee
-	0,   // [0:198] is the sub-list for field type_name
+	122, // 122: tavolo.event.v1.Event.outcome_text_erased:type_name -> tavolo.event.v1.OutcomeTextErased
+	123, // 123: tavolo.event.v1.Event.outcome_compared:type_name -> tavolo.event.v1.OutcomeCompared
+	124, // 124: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	125, // 125: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	126, // 126: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	127, // 127: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	128, // 128: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	129, // 129: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	130, // 130: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	131, // 131: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	132, // 132: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	133, // 133: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	134, // 134: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	135, // 135: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	136, // 136: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	137, // 137: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	138, // 138: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	139, // 139: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	140, // 140: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	141, // 141: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	142, // 142: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	143, // 143: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	144, // 144: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	145, // 145: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	146, // 146: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	147, // 147: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	148, // 148: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	149, // 149: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	150, // 150: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	151, // 151: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	152, // 152: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	153, // 153: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	154, // 154: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	155, // 155: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	156, // 156: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	157, // 157: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	158, // 158: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	159, // 159: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	160, // 160: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	161, // 161: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	162, // 162: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	163, // 163: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	164, // 164: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	165, // 165: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	166, // 166: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	167, // 167: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	168, // 168: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	169, // 169: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	170, // 170: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	171, // 171: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	172, // 172: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	173, // 173: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	174, // 174: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	175, // 175: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	176, // 176: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	177, // 177: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	4,   // 178: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
+	178, // 179: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	179, // 180: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	180, // 181: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	181, // 182: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	182, // 183: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	183, // 184: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	184, // 185: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	185, // 186: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	186, // 187: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	187, // 188: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	188, // 189: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	189, // 190: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	190, // 191: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	191, // 192: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	192, // 193: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	193, // 194: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	194, // 195: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	195, // 196: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	91,  // 197: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 198: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	199, // [199:199] is the sub-list for method output_type
+	199, // [199:199] is the sub-list for method input_type
+	199, // [199:199] is the sub-list for extension type_name
+	199, // [199:199] is the sub-list for extension extendee
+	0,   // [0:199] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4526,6 +4546,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_DocumentForgotten)(nil),
 		(*Event_WordingForgotten)(nil),
 		(*Event_VoteReleased)(nil),
+		(*Event_OutcomeTextErased)(nil),
 		(*Event_OutcomeCompared)(nil),
 		(*Event_RestoreReported)(nil),
 		(*Event_RetentionStated)(nil),

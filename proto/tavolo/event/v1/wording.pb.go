@@ -79,6 +79,44 @@ func (x *WordingForgotten) GetDestroyedKeys() [][]byte {
 	return nil
 }
 
+// OutcomeTextErased accompanies a WordingForgotten in each decision whose feed entries showed one of its texts. It
+// changes nothing in the decision, and gives the entry with which followers replace their copy.
+type OutcomeTextErased struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OutcomeTextErased) Reset() {
+	*x = OutcomeTextErased{}
+	mi := &file_tavolo_event_v1_wording_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OutcomeTextErased) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OutcomeTextErased) ProtoMessage() {}
+
+func (x *OutcomeTextErased) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_wording_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OutcomeTextErased.ProtoReflect.Descriptor instead.
+func (*OutcomeTextErased) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_wording_proto_rawDescGZIP(), []int{1}
+}
+
 // VoteReleased lets a closed vote leave its group without waiting for the end of its meeting: a program led it, or an
 // earlier version has published it. It becomes public only if its initiative is.
 type VoteReleased struct {
@@ -89,7 +127,7 @@ type VoteReleased struct {
 
 func (x *VoteReleased) Reset() {
 	*x = VoteReleased{}
-	mi := &file_tavolo_event_v1_wording_proto_msgTypes[1]
+	mi := &file_tavolo_event_v1_wording_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -101,7 +139,7 @@ func (x *VoteReleased) String() string {
 func (*VoteReleased) ProtoMessage() {}
 
 func (x *VoteReleased) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_wording_proto_msgTypes[1]
+	mi := &file_tavolo_event_v1_wording_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -114,7 +152,7 @@ func (x *VoteReleased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoteReleased.ProtoReflect.Descriptor instead.
 func (*VoteReleased) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_wording_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_event_v1_wording_proto_rawDescGZIP(), []int{2}
 }
 
 var File_tavolo_event_v1_wording_proto protoreflect.FileDescriptor
@@ -124,7 +162,8 @@ const file_tavolo_event_v1_wording_proto_rawDesc = "" +
 	"\x1dtavolo/event/v1/wording.proto\x12\x0ftavolo.event.v1\x1a\x1ctavolo/event/v1/sealed.proto\"j\n" +
 	"\x10WordingForgotten\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
-	"\x0edestroyed_keys\x18\x02 \x03(\fR\rdestroyedKeys\"\x0e\n" +
+	"\x0edestroyed_keys\x18\x02 \x03(\fR\rdestroyedKeys\"\x13\n" +
+	"\x11OutcomeTextErased\"\x0e\n" +
 	"\fVoteReleasedB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
 var (
@@ -139,14 +178,15 @@ func file_tavolo_event_v1_wording_proto_rawDescGZIP() []byte {
 	return file_tavolo_event_v1_wording_proto_rawDescData
 }
 
-var file_tavolo_event_v1_wording_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_tavolo_event_v1_wording_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_tavolo_event_v1_wording_proto_goTypes = []any{
-	(*WordingForgotten)(nil), // 0: tavolo.event.v1.WordingForgotten
-	(*VoteReleased)(nil),     // 1: tavolo.event.v1.VoteReleased
-	(*Sealed)(nil),           // 2: tavolo.event.v1.Sealed
+	(*WordingForgotten)(nil),  // 0: tavolo.event.v1.WordingForgotten
+	(*OutcomeTextErased)(nil), // 1: tavolo.event.v1.OutcomeTextErased
+	(*VoteReleased)(nil),      // 2: tavolo.event.v1.VoteReleased
+	(*Sealed)(nil),            // 3: tavolo.event.v1.Sealed
 }
 var file_tavolo_event_v1_wording_proto_depIdxs = []int32{
-	2, // 0: tavolo.event.v1.WordingForgotten.reason:type_name -> tavolo.event.v1.Sealed
+	3, // 0: tavolo.event.v1.WordingForgotten.reason:type_name -> tavolo.event.v1.Sealed
 	1, // [1:1] is the sub-list for method output_type
 	1, // [1:1] is the sub-list for method input_type
 	1, // [1:1] is the sub-list for extension type_name
@@ -166,7 +206,7 @@ func file_tavolo_event_v1_wording_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_wording_proto_rawDesc), len(file_tavolo_event_v1_wording_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

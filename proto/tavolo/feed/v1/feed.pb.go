@@ -56,6 +56,8 @@ const (
 	EntryKind_ENTRY_KIND_SENT EntryKind = 2100
 	// The sending of a request was taken back, and nothing else has happened to it.
 	EntryKind_ENTRY_KIND_SENDING_TAKEN_BACK EntryKind = 2101
+	// A text of the decision was erased, and nothing else has happened to it. Delete your copies of its earlier entries' texts.
+	EntryKind_ENTRY_KIND_TEXT_ERASED EntryKind = 2800
 )
 
 // Enum value maps for EntryKind.
@@ -73,6 +75,7 @@ var (
 		800:  "ENTRY_KIND_WAITED_LONG",
 		2100: "ENTRY_KIND_SENT",
 		2101: "ENTRY_KIND_SENDING_TAKEN_BACK",
+		2800: "ENTRY_KIND_TEXT_ERASED",
 	}
 	EntryKind_value = map[string]int32{
 		"ENTRY_KIND_UNSPECIFIED":        0,
@@ -87,6 +90,7 @@ var (
 		"ENTRY_KIND_WAITED_LONG":        800,
 		"ENTRY_KIND_SENT":               2100,
 		"ENTRY_KIND_SENDING_TAKEN_BACK": 2101,
+		"ENTRY_KIND_TEXT_ERASED":        2800,
 	}
 )
 
@@ -1168,7 +1172,7 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\vcomplete_to\x18\x03 \x01(\x04R\n" +
 	"completeTo\x12\x12\n" +
 	"\x04more\x18\x04 \x01(\bR\x04more\x12\x12\n" +
-	"\x04next\x18\x05 \x01(\tR\x04next*\xcf\x02\n" +
+	"\x04next\x18\x05 \x01(\tR\x04next*\xec\x02\n" +
 	"\tEntryKind\x12\x1a\n" +
 	"\x16ENTRY_KIND_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13ENTRY_KIND_RECORDED\x10\x01\x12\x1a\n" +
@@ -1181,7 +1185,8 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\x1aENTRY_KIND_RECORD_RESTORED\x10\b\x12\x1b\n" +
 	"\x16ENTRY_KIND_WAITED_LONG\x10\xa0\x06\x12\x14\n" +
 	"\x0fENTRY_KIND_SENT\x10\xb4\x10\x12\"\n" +
-	"\x1dENTRY_KIND_SENDING_TAKEN_BACK\x10\xb5\x10B$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
+	"\x1dENTRY_KIND_SENDING_TAKEN_BACK\x10\xb5\x10\x12\x1b\n" +
+	"\x16ENTRY_KIND_TEXT_ERASED\x10\xf0\x15B$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
 
 var (
 	file_tavolo_feed_v1_feed_proto_rawDescOnce sync.Once

@@ -68,8 +68,11 @@ var newsSections = []string{answered, waitedLong, asked, decided, byOthers, refu
 func (n News) Write(lang, pageLink string) (Message, error) {
 	say := func(key string, pairs ...string) string { return catalogue.Feeds.Say(lang, key, pairs...) }
 
-	// A sending is worth no e-mail. The list of waiting requests shows it in the next summary.
-	n.Entries = slices.DeleteFunc(slices.Clone(n.Entries), feed.IsOnlyAboutSending)
+	// A sending is worth no e-mail, because the list of waiting requests shows it in the next summary. News of an erasure
+	// would only lead readers back to the e-mail that has the text.
+	n.Entries = slices.DeleteFunc(slices.Clone(n.Entries), func(entry *feedv1.Entry) bool {
+		return feed.IsOnlyAboutSending(entry) || entry.Kind == feedv1.EntryKind_ENTRY_KIND_TEXT_ERASED
+	})
 
 	summary := content{
 		Lang: lang, Title: say("feed/title"), Intro: say("feed/summary-intro", "day", locale.Day(lang, n.Since)),

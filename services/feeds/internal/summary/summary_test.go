@@ -56,8 +56,11 @@ func TestWrite_IsEmptyWhenNothingHappened(t *testing.T) {
 	}
 }
 
-func TestWrite_IsEmptyAfterOnlyASending(t *testing.T) {
-	for _, kind := range []feedv1.EntryKind{feedv1.EntryKind_ENTRY_KIND_SENT, feedv1.EntryKind_ENTRY_KIND_SENDING_TAKEN_BACK} {
+func TestWrite_IsEmptyAfterOnlyASendingOrAnErasure(t *testing.T) {
+	for _, kind := range []feedv1.EntryKind{
+		feedv1.EntryKind_ENTRY_KIND_SENT, feedv1.EntryKind_ENTRY_KIND_SENDING_TAKEN_BACK,
+		feedv1.EntryKind_ENTRY_KIND_TEXT_ERASED,
+	} {
 		news := quietWeek()
 		news.Entries = []*feedv1.Entry{entry("g:s:waits", "waiting")}
 		news.Entries[0].Kind = kind

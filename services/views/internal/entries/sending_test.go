@@ -73,21 +73,29 @@ func TestFeedEntries_TellOfASending(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			server := publicMeeting(t)
-			server.UseSideEffects()
-			server.Do(askManagement(), closeMeeting("csm:s1"),
-				&commandv1.PrepareSession{Workspace: "dsm", Session: second},
-				&commandv1.OpenSession{Workspace: "dsm", Session: second})
-
-			server.Do(test.steps...)
-			want := slices.Concat([]string{"recorded unsent"}, test.atOnce)
-			viewstest.Equal(t, "entries during the next meeting", kindsAndLabels(server), want)
-
-			server.Do(closeMeeting(second))
-			viewstest.Equal(t, "entries after it", kindsAndLabels(server), slices.Concat(want, test.atClose))
-			expectSameAfterRebuild(t, server)
+			expectEntriesInNextMeeting(t, test.steps, test.atOnce, test.atClose)
 		})
 	}
+}
+
+// expectEntriesInNextMeeting sends steps while the meeting "csm:s2" is open, after a request of the meeting before.
+func expectEntriesInNextMeeting(t *testing.T, steps []proto.Message, atOnce, atClose []string) {
+	t.Helper()
+
+	const second = "csm:s2"
+	server := publicMeeting(t)
+	server.UseSideEffects()
+	server.Do(askManagement(), closeMeeting("csm:s1"),
+		&commandv1.PrepareSession{Workspace: "dsm", Session: second},
+		&commandv1.OpenSession{Workspace: "dsm", Session: second})
+
+	server.Do(steps...)
+	want := slices.Concat([]string{"recorded unsent"}, atOnce)
+	viewstest.Equal(t, "entries during the next meeting", kindsAndLabels(server), want)
+
+	server.Do(closeMeeting(second))
+	viewstest.Equal(t, "entries after it", kindsAndLabels(server), slices.Concat(want, atClose))
+	expectSameAfterRebuild(t, server)
 }
 
 // A rebuild must add no entry behind a subscriber's cursor, and later commits must not make up for it.

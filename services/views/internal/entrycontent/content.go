@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
@@ -34,34 +35,51 @@ type Outcome struct {
 
 // Fill adds the outcome to an entry. It adds nothing for a decision that has no outcome.
 func (o *Outcome) Fill(entry *feedv1.Entry, decrypt present.Decrypt) {
+	o.addTexts(entry, decrypt)
+
 	switch o.Vote.Phase {
 	case decision.Closed:
-		entry.Summary = present.Summary(o.Vote, o.At, decrypt)
-		o.addResult(entry, decrypt)
+		o.addResult(entry)
 		o.addRoles(entry)
 	case decision.Asked: // the room was not asked, so there is no rule, role or figure
-		entry.Summary = present.Summary(o.Vote, o.At, decrypt)
-		entry.Question, entry.ClosedAt = decrypt(o.Vote.Question), present.Time(o.Vote.ClosedAt)
+		entry.ClosedAt = present.Time(o.Vote.ClosedAt)
 		entry.Proof = append(entry.Proof, o.Vote.ClosedSeq)
 		o.addFollowUps(entry)
 	}
 }
 
-func (o *Outcome) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
+// Texts returns the texts of a decision that a new entry about it would show.
+func Texts(vote *decision.State) (texts []decider.Words) {
+	outcome := Outcome{Vote: vote}
+	outcome.addTexts(&feedv1.Entry{}, func(text decider.Words) string {
+		texts = append(texts, text)
+		return ""
+	})
+	return texts
+}
+
+func (o *Outcome) addTexts(entry *feedv1.Entry, decrypt present.Decrypt) {
+	if o.Vote.Phase != decision.Closed && o.Vote.Phase != decision.Asked {
+		return
+	}
+
+	entry.Summary = present.Summary(o.Vote, o.At, decrypt)
+	entry.Question = decrypt(o.Vote.Question)
+	for _, option := range present.Options(o.Vote, decrypt) {
+		if option.Place > 0 {
+			entry.Chosen = append(entry.Chosen, option.Title)
+		}
+	}
+}
+
+func (o *Outcome) addResult(entry *feedv1.Entry) {
 	vote := o.Vote
-	entry.Question = decrypt(vote.Question)
 	entry.OutcomeReason, entry.Undecided = vote.OutcomeReason, vote.NoDecisionReason()
 	entry.ClosedAt, entry.Contested = present.Time(vote.ClosedAt), vote.Disputed
 
 	if entry.Rule = o.publishedRule(); entry.Rule != nil {
 		o.addRuleNotes(entry.Rule)
 		entry.RuleInWords = feed.RuleInWords(entry.Rule)
-	}
-
-	for _, option := range present.Options(vote, decrypt) {
-		if option.Place > 0 {
-			entry.Chosen = append(entry.Chosen, option.Title)
-		}
 	}
 
 	// Proof lists the log sequences of the commits that the entry is based on. 0 means that a step did not happen.

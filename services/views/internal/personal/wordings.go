@@ -1,6 +1,7 @@
 package personal
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -12,6 +13,7 @@ import (
 	"tavolo/pkg/storage/sqlq"
 	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/entrycontent"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 )
@@ -155,8 +157,13 @@ func listWordingKeys(
 	ctx context.Context, ws *store.Workspace, req *apiv1.WordingKeysRequest,
 ) (*apiv1.WordingKeysResponse, error) {
 	var chosen aggregate.Wordings
+	var decisionIDs []string
 	err := eachStreamOfInitiative(ctx, ws, req.Initiative, func(s stream) error {
-		chosen = append(chosen, aggregate.FindWordings(s.commits...).WithEarlier(req.Wordings)...)
+		inStream := aggregate.FindWordings(s.commits...).WithEarlier(req.Wordings)
+		chosen = append(chosen, inStream...)
+		if len(inStream) > 0 && s.key.Kind == aggregate.Decision {
+			decisionIDs = append(decisionIDs, s.key.ID)
+		}
 		return nil
 	})
 	if err != nil {
@@ -181,5 +188,26 @@ func listWordingKeys(
 		}
 	}
 
-	return resp, nil
+	resp.Decisions, err = filterByEntryTexts(ctx, ws, decisionIDs, resp.Keys)
+	return resp, err
+}
+
+// filterByEntryTexts returns the decisions whose feed entries show a text with one of the keys.
+func filterByEntryTexts(
+	ctx context.Context, ws *store.Workspace, decisionIDs []string, keyIDs [][]byte,
+) (showing []string, err error) {
+	hasKey := func(text decider.Words) bool {
+		return slices.ContainsFunc(keyIDs, func(keyID []byte) bool { return bytes.Equal(keyID, text.Sealed.GetKeyId()) })
+	}
+
+	for _, id := range decisionIDs {
+		vote, err := ws.Get(ctx, aggregate.Decision, id)
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(entrycontent.Texts(vote.Decision), hasKey) {
+			showing = append(showing, id)
+		}
+	}
+	return showing, nil
 }

@@ -92,6 +92,10 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
+	if kind == textErased && releasedEntries == 0 { // followers have no copy
+		return nil
+	}
+
 	isClosed := agg.Decision.Phase == decision.Closed || agg.Decision.Phase == decision.Asked
 	if earlierEntries == 0 {
 		if !isClosed { // the feed reports nothing about a decision before its vote first closes
@@ -130,7 +134,7 @@ func (b *batch) writeDecisionEntry(
 	var heldBy int64
 	if isStep && waits {
 		heldBy = meetingRowID
-	} else if isStep {
+	} else if isStep || kind == textErased {
 		if heldBy, err = b.meetingOfStep(ctx, decisionRowID, commit, group.Initiative.TasksOf(agg.ID)); err != nil {
 			return err
 		}
@@ -226,7 +230,7 @@ func (b *batch) meetingOfStep(
 		}
 	}
 
-	// An undo names no meeting, and any other step would give away the held one before it.
+	// An undo names no meeting, and any other step or an erasure would give away the held one before it.
 	var heldBy int64
 	_, err := sqlq.On(ctx, b.tx).Query(`SELECT held FROM entry WHERE decision = ? ORDER BY seq DESC LIMIT 1`,
 		decisionRowID).Find(&heldBy)
@@ -408,14 +412,19 @@ func kindToChoose(rows []entryRow) feedv1.EntryKind {
 		return noEntry
 	case first.about == 0:
 		return feedv1.EntryKind_ENTRY_KIND_RECORDED
-	case latest.kind != noEntry:
+	case latest.kind != noEntry && latest.kind != textErased:
 		return latest.kind
 	}
 
 	// A step must not hide what happened before it while the group was not public.
 	kind := latest.acts.newsSince(first.acts)
+	erasure := noEntry
 	for _, skipped := range slices.Backward(rows[1:]) {
-		kind = cmp.Or(kind, skipped.kind)
+		if skipped.kind == textErased {
+			erasure = textErased
+		} else {
+			kind = cmp.Or(kind, skipped.kind)
+		}
 	}
-	return cmp.Or(kind, sendingNews(first, rows[1:]))
+	return cmp.Or(kind, sendingNews(first, rows[1:]), erasure)
 }

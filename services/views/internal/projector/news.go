@@ -16,6 +16,9 @@ import (
 // noEntry is the entry kind of a commit that is no news by itself.
 const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 
+// textErased is the least of all news, because an entry of any other kind also lacks the erased text.
+const textErased = feedv1.EntryKind_ENTRY_KIND_TEXT_ERASED
+
 // hasFeedRules reports whether the version that wrote a commit announced denials and absences, and kept entries back
 // in a reopened meeting. Applied to earlier commits, these rules would move entries that subscribers have.
 func hasFeedRules(commit *eventv1.Commit) bool { return commit.FeedRules >= 1 }
@@ -82,6 +85,8 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 			if !fact.SidesAdded.MoreAwaited { // only in a commit of an earlier version; see followsFromSides
 				kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
 			}
+		case *eventv1.Event_OutcomeTextErased:
+			kind = textErased
 		case *eventv1.Event_MinutesContested:
 			kind = feedv1.EntryKind_ENTRY_KIND_CONTESTED
 		case *eventv1.Event_DisputeSettled:

@@ -29,7 +29,7 @@ var Schema string
 
 // foldVersion must be increased whenever a code change makes the same log produce different rows. Databases of another
 // version are rebuilt, as after a change of the schema.
-const foldVersion = 38
+const foldVersion = 39
 
 // ProjectionName is the name under which a workspace's only projection stores its position in the event log.
 const ProjectionName = "record"

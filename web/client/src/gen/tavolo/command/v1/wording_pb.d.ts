@@ -47,6 +47,13 @@ export declare type ForgetWordingJson = {
    * @generated from field: repeated bytes keys = 5;
    */
   keys?: string[];
+
+  /**
+   * Ids of the decisions whose feed entries show one of the texts. The gateway sets them and ignores the client's value.
+   *
+   * @generated from field: repeated string decisions = 6;
+   */
+  decisions?: string[];
 };
 
 /**

@@ -16,7 +16,7 @@ import type { ApprovalLapsedJson, ConfirmationRequestedJson, DeadlineMissedJson,
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
 import type { AgreementAnsweredJson, AgreementAnswersCountedJson, SidesAddedJson, SpokeInRoundJson } from "./agreement_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
-import type { VoteReleasedJson, WordingForgottenJson } from "./wording_pb";
+import type { OutcomeTextErasedJson, VoteReleasedJson, WordingForgottenJson } from "./wording_pb";
 import type { OutcomeComparedJson } from "./comparison_pb";
 import type { BallotPaperTakenJson, BoxUnlockedJson } from "./blind_pb";
 import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersForgottenJson, AnswersSubmittedJson, AnswersWithdrawnJson, AnswerTextDeletedJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReminderRequestedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson, WordingCorrectedJson } from "./questionnaire_pb";
@@ -1002,6 +1002,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.VoteReleased vote_released = 1000;
    */
   voteReleased?: VoteReleasedJson;
+
+  /**
+   * See OutcomeTextErased.
+   *
+   * @generated from field: tavolo.event.v1.OutcomeTextErased outcome_text_erased = 2800;
+   */
+  outcomeTextErased?: OutcomeTextErasedJson;
 
   /**
    * See OutcomeCompared.

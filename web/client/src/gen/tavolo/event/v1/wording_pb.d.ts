@@ -29,6 +29,15 @@ export declare type WordingForgottenJson = {
 };
 
 /**
+ * OutcomeTextErased accompanies a WordingForgotten in each decision whose feed entries showed one of its texts. It
+ * changes nothing in the decision, and gives the entry with which followers replace their copy.
+ *
+ * @generated from message tavolo.event.v1.OutcomeTextErased
+ */
+export declare type OutcomeTextErasedJson = {
+};
+
+/**
  * VoteReleased lets a closed vote leave its group without waiting for the end of its meeting: a program led it, or an
  * earlier version has published it. It becomes public only if its initiative is.
  *
