@@ -88,30 +88,15 @@ func invite(
 		return err
 	}
 
-	var respondents []string
-	var addresses []*peoplev1.OrganisationAddress
-	for _, recipient := range view.Recipients {
-		i := slices.IndexFunc(list, func(listed questionnaire.Listed) bool {
-			return sameName(listed.Name, recipient.Organisation)
-		})
-		if recipient.Organisation == "" || i < 0 || list[i].Address == "" {
-			continue
-		}
-
-		email := list[i].Address
-		needsNoMessage := slices.ContainsFunc(invitations.Organisations, func(invitation *peoplev1.OrganisationMail) bool {
-			hasOptedOut, hasItsCode := invitation.Address == "", invitation.Address == email && recipient.HasCode
-			return invitation.Respondent == recipient.Respondent && (hasOptedOut || hasItsCode)
-		})
-		if !needsNoMessage {
-			respondents = append(respondents, recipient.Respondent)
-			addresses = append(addresses, &peoplev1.OrganisationAddress{Respondent: recipient.Respondent, Address: email})
-		}
-	}
+	addresses := addressesToInvite(list, view.Recipients, invitations.Organisations)
 	if len(addresses) == 0 {
 		return nil
 	}
 
+	var respondents []string
+	for _, address := range addresses {
+		respondents = append(respondents, address.Respondent)
+	}
 	codes, err := giveCodes(r, questionnaireID, commandID, respondents)
 	if err != nil {
 		return err
@@ -121,6 +106,29 @@ func invite(
 	}
 
 	return storeAddresses(r, questionnaireID, addresses)
+}
+
+func addressesToInvite(
+	list []questionnaire.Listed, recipients []*apiv1.RecipientView, invitations []*peoplev1.OrganisationMail,
+) (addresses []*peoplev1.OrganisationAddress) {
+	for _, recipient := range recipients {
+		i := slices.IndexFunc(list, func(listed questionnaire.Listed) bool {
+			return sameName(listed.Name, recipient.Organisation)
+		})
+		if recipient.Organisation == "" || i < 0 || list[i].Address == "" {
+			continue
+		}
+
+		email := list[i].Address
+		needsNoMessage := slices.ContainsFunc(invitations, func(invitation *peoplev1.OrganisationMail) bool {
+			hasOptedOut, hasItsCode := invitation.Address == "", invitation.Address == email && recipient.HasCode
+			return invitation.Respondent == recipient.Respondent && (hasOptedOut || hasItsCode)
+		})
+		if !needsNoMessage {
+			addresses = append(addresses, &peoplev1.OrganisationAddress{Respondent: recipient.Respondent, Address: email})
+		}
+	}
+	return addresses
 }
 
 // replaceSentCodes puts newly printed access codes into future reminder emails. codes is keyed by respondent id. It
