@@ -17,7 +17,6 @@ import type { TakeBallotPaperJson, UnlockBoxJson } from "./gen/tavolo/command/v1
 import type { GetGroupRequestJson, GetTitlesRequestJson, GroupTitlesJson, GroupViewJson, ListGroupDecisionsRequestJson, ListGroupDecisionsResponseJson, ListGroupMeetingsRequestJson, ListGroupMeetingsResponseJson } from "./gen/tavolo/api/v1/group_pb";
 import type { PublishPlacesJson } from "./gen/tavolo/command/v1/headline_pb";
 import type { AskLoginRequestJson, AskLoginResponseJson, RemoveLoginRequestJson, UseLoginRequestJson } from "./gen/tavolo/api/v1/login_pb";
-import type { GetOwnYearRequestJson, OwnYearJson } from "./gen/tavolo/api/v1/ownyear_pb";
 import type { ResumeMembershipJson } from "./gen/tavolo/command/v1/commitments_pb";
 import type { CorrectAttendanceJson } from "./gen/tavolo/command/v1/attendance_pb";
 import type { PreviewMinutesRequestJson, PreviewMinutesResponseJson } from "./gen/tavolo/api/v1/preview_pb";
@@ -104,7 +103,6 @@ interface Questions {
   "WorkspaceService/ListWorkspaces": [ListWorkspacesRequestJson, ListWorkspacesResponseJson];
   "InitiativeService/GetInitiative": [GetInitiativeRequestJson, InitiativeViewJson];
   "InitiativeService/GetTutoring": [GetTutoringRequestJson, GetTutoringResponseJson];
-  "InitiativeService/GetOwnYear": [GetOwnYearRequestJson, OwnYearJson];
   "SessionService/GetSession": [GetSessionRequestJson, SessionViewJson];
   "SessionService/GetNotebook": [GetNotebookRequestJson, NotebookViewJson];
   "SessionService/GetNotes": [GetNotesRequestJson, NotesViewJson];
@@ -143,11 +141,9 @@ export interface Commands {
   "InitiativeService/ReopenInitiative": ReopenInitiativeJson;
   "InitiativeService/EnrolParticipants": command.EnrolParticipantsJson;
   "InitiativeService/DeclareCapacity": command.DeclareCapacityJson;
-  "InitiativeService/NameParticipant": command.NameParticipantJson;
   "InitiativeService/AskRoom": command.AskRoomJson;
   "InitiativeService/ResumeMembership": ResumeMembershipJson;
   "InitiativeService/StateConsents": command.StateConsentsJson;
-  "InitiativeService/ReportUnloggedDecision": command.ReportUnloggedDecisionJson;
   "InitiativeService/ChooseTutor": command.ChooseTutorJson;
   "InitiativeService/SetStandingRule": command.SetStandingRuleJson;
   "MinutesService/ImportMinutes": ImportMinutesRequestJson;
@@ -225,7 +221,6 @@ export interface Commands {
   "DecisionService/RecordMemberRequest": RecordMemberRequestJson;
   "DecisionService/RecordFollowUp": RecordFollowUpJson;
   "DecisionService/TakeBackOutcome": TakeBackOutcomeJson;
-  "DecisionService/ClaimConsensus": command.ClaimConsensusJson;
   "DecisionService/CloseVoting": command.CloseVotingJson;
   "DecisionService/RecordAct": command.RecordActJson;
   "DecisionService/StrikeDecision": command.StrikeDecisionJson;
@@ -334,7 +329,7 @@ const pathOf = (method: string): string => `/tavolo.api.v1.${method}`;
 // Commands that nobody knows the fate of, with the ids they were sent under.
 const unsure = new Map<string, string>();
 // Those that add something each time. Any other asks for a state, and is a new wish once something else was accepted: a hand goes up, down, and up again.
-const adds = /LinkAttachment|RecordAct|ReportUnlogged/;
+const adds = /LinkAttachment|RecordAct/;
 
 // tell sends a command and waits until it is in the log. It throws a Refusal; when that passes, nobody knows whether the command arrived: the same one, sent
 // again, then goes under the same id and counts once.

@@ -1,4 +1,4 @@
-// Who has a vote, and figures in the form in which people read them. How a vote was counted, and whether there was a quorum, says the server alone
+// Who has a vote, and how many votes are enough. How a vote was counted, and whether there was a quorum, says the server alone
 // (DecisionView.count, quorumsNow).
 import type { DecisionViewJson } from "./gen/tavolo/api/v1/record_pb";
 import type { ElectorJson, FractionJson, ThresholdJson } from "./gen/tavolo/event/v1/decision_pb";
@@ -20,11 +20,3 @@ export function needed(threshold: ThresholdJson | undefined, base: number): numb
 
 // atLeast is the least whole number that is a share of a base.
 const atLeast = (f: FractionJson, base: number): number => Math.ceil(base * (f.numerator ?? 0) / (f.denominator || 1));
-
-// hundred says an exact fraction such as 5/16 in hundredths, rounded; what is more than nothing never shows as 0. Undefined when there is none.
-export function hundred(fraction: string | undefined): number | undefined {
-  const [over, under = "1"] = (fraction ?? "").split("/");
-  if (!over) return undefined;
-  const n = Number(BigInt(over) * 10n ** 15n / BigInt(under)) / 1e13; // a choice in a large group has more digits than a number holds
-  return over !== "0" && n < 1 ? Math.max(Number(n.toPrecision(1)), 0.01) : Math.round(n);
-}

@@ -62,7 +62,7 @@ export interface Message {
 export const spoken = signal<{ language: Language; texts: Texts }>({ language: "it", texts: {} });
 
 // Parts of the words that come with the screens that say them. The others every screen may need.
-export type Part =
+type Part =
   | "attendance" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "correcting" | "documents" | "entering" | "following" | "forgetting" | "group" | "home" | "inquiring" | "leading"
   | "hands" | "notebook" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
 
@@ -147,7 +147,7 @@ const lists = {
   circle_form: "CIRCLE_FORM_", item_purpose: "ITEM_PURPOSE_",
   act: "ACT_KIND_", area: "AREA_", base: "BASE_", choice: "CHOICE_", followed: "FOLLOWED_", kind: "CONTRIBUTION_KIND_", method: "METHOD_", office: "OFFICE_",
   outcome: "OUTCOME_", outcome_reason: "OUTCOME_REASON_", ratification: "RATIFICATION_", reply: "REPLY_", role: "ROLE_", scope: "SCOPE_",
-  dispute_end: "DISPUTE_END_", session_kind: "SESSION_KIND_", stage: "STAGE_", standing: "STANDING_", telling: "TELLING_", tie: "TIE_", electorate_rule: "ELECTORATE_RULE_", ballot_origin: "BALLOT_ORIGIN_",
+  dispute_end: "DISPUTE_END_", session_kind: "SESSION_KIND_", stage: "STAGE_", telling: "TELLING_", tie: "TIE_", electorate_rule: "ELECTORATE_RULE_",
   phase: "", // the client's own words: phases of session, item and decision
 } as const;
 
@@ -171,8 +171,8 @@ export function constituency(code: string | undefined): string {
 export const zone = "Europe/Rome";
 const region = (language: Language): string => language === "en" ? "en-GB" : language;
 
-export const number = (n: number, language: Language = spoken.value.language, digits = 2): string =>
-  new Intl.NumberFormat(region(language), { maximumFractionDigits: digits }).format(n);
+export const number = (n: number, language: Language = spoken.value.language): string =>
+  new Intl.NumberFormat(region(language), { maximumFractionDigits: 2 }).format(n);
 
 // capitalized is for a date that begins a line. With ::first-letter, screen readers would say that letter by itself.
 export const capitalized = (text: string): string => text.replace(/^./, (first) => first.toUpperCase());

@@ -37,8 +37,8 @@ test("An item moves, and everything else keeps its order", () => {
 });
 
 test("The time of an agenda is added up against what there is", () => {
-  assert.deepEqual(times([{ minutes: 20 }, {}, { minutes: 50 }, { minutes: 0 }], 60), { planned: 70, open: 2, available: 60, left: -10 });
-  assert.deepEqual(times([], 90), { planned: 0, open: 0, available: 90, left: 90 });
+  assert.deepEqual(times([{ minutes: 20 }, {}, { minutes: 50 }, { minutes: 0 }], 60), { planned: 70, open: 2, left: -10 });
+  assert.deepEqual(times([], 90), { planned: 0, open: 0, left: 90 });
 });
 
 test("Day and hour in Rome are one moment, in summer and in winter", () => {

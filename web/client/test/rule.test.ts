@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ElectorJson } from "../src/gen/tavolo/event/v1/decision_pb";
-import { hundred, needed, votersOf } from "../src/rule";
+import { needed, votersOf } from "../src/rule";
 
 test("A threshold is more than half, at least a share, or at least so many", () => {
   for (const [base, n] of [[7, 4], [8, 5], [1, 1], [0, 1]] as const) assert.equal(needed({ majority: true }, base), n);
@@ -14,11 +14,4 @@ test("Who is only asked, or stays out, has no vote", () => {
   const elector = (participant: string, more: Partial<ElectorJson> = {}): ElectorJson => ({ participant, standing: "STANDING_BINDING_VOTE", ...more });
   const electors = [elector("a"), elector("b", { recused: true }), elector("c", { standing: "STANDING_INFORMED" })];
   assert.deepEqual(votersOf({ electors }).map((e) => e.participant), ["a"]);
-});
-
-test("Power that is more than nothing never shows as nothing", () => {
-  for (const [fraction, n] of [["5/16", 31], ["0", 0], ["1", 100], ["1/1000", 0.1], ["1/1000000", 0.01]] as const) assert.equal(hundred(fraction), n);
-  assert.equal(hundred(`${2n ** 2000n}/${2n ** 2002n + 1n}`), 25); // a choice among twenty options in a large group
-  assert.equal(hundred(""), undefined);
-  assert.equal(hundred(undefined), undefined);
 });

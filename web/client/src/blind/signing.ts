@@ -4,7 +4,7 @@ import { BlindRSA, PrepareType } from "@cloudflare/blindrsa-ts/lib/src/blindrsa.
 import type { GetBallotPapersResponseJson } from "../gen/tavolo/api/v1/blind_pb";
 
 // Key is the public key that signs the papers of one box.
-export interface Key {
+interface Key {
   box: string;
   modulus: string;
 }

@@ -15,7 +15,7 @@ export interface Signed {
   unsure?: boolean;
 }
 
-export type Paper = Unsigned | Signed;
+type Paper = Unsigned | Signed;
 
 export const isSigned = (paper: Paper | undefined): paper is Signed => paper !== undefined && "signature" in paper;
 

@@ -30,7 +30,7 @@ export const inOrder = (marks: Marks): string[] =>
     .filter((id) => (marks[id] ?? 0) > 0)
     .sort((a, b) => (marks[a] ?? 0) - (marks[b] ?? 0));
 
-export const placed = (order: string[]): Marks => Object.fromEntries(order.map((id, i) => [id, i + 1]));
+const placed = (order: string[]): Marks => Object.fromEntries(order.map((id, i) => [id, i + 1]));
 
 // marked returns the marks after a tap on an option. "None of these" excludes every other option, except in a
 // ranking, where it has a rank of its own.

@@ -9,7 +9,7 @@ import { titled, titleOf } from "./marks";
 const votes = (o: OptionViewJson): number => Number(o.votes ?? 0);
 
 // sentence describes the result in one sentence.
-export function sentence(d: DecisionViewJson): string {
+function sentence(d: DecisionViewJson): string {
   const options = d.options ?? [],
     won = options.filter((o) => (o.place ?? 0) > 0).sort((a, b) => (a.place ?? 0) - (b.place ?? 0)),
     tied = options.filter((o) => o.tied);

@@ -3,7 +3,7 @@ import type { ParagraphEditJson } from "../gen/tavolo/command/v1/notes_pb";
 import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
 import type { Unsent } from "../offline/outbox";
 
-export type LaterParagraph = Pick<ParagraphEditJson, "layout"> & { text: TextJson };
+type LaterParagraph = Pick<ParagraphEditJson, "layout"> & { text: TextJson };
 
 interface Request {
   edits?: ParagraphEditJson[];

@@ -204,7 +204,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
   }
   if (draft.way === "elsewhere") {
     return (
-      <ElsewhereSheet {...common} present={present} asksFollowed>
+      <ElsewhereSheet {...common} present={present}>
         {preamble}
       </ElsewhereSheet>
     );

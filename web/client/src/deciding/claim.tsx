@@ -47,48 +47,46 @@ export function WrongBallot({ desk, counted }: { desk: Desk; counted: OwnBallotJ
   return (
     <>
       <div class="acts">
-        <Act look="small" expanded={open} controls={`${id}-part`} onClick={() => setOpen(!open)}>
+        <Act look="small" expanded={open} onClick={() => setOpen(!open)}>
           {t("web/contest-vote")}
         </Act>
       </div>
-      <div id={`${id}-part`} hidden={!open}>
-        {open && (
-          <Form
-            check={() => (chosen ? {} : { [id]: { key: "web/vote-lacks-choice" } })}
-            send={save}
-            action={t("web/claim-send")}
-            cancel={() => setOpen(false)}
-            label={t("web/contest-vote")}
-          >
-            <p>{t("web/claim-counted", { choice: saying(desk, counted.choice, counted.selection) })}</p>
-            <fieldset class="big-choices">
-              <legend>{t("web/claim-question")}</legend>
-              {among ? (
-                <Picker d={desk.d} id={id} marks={marks} set={mark} options={desk.d.options ?? []} />
-              ) : (
-                choicesOf(desk, false)
-                  .filter((c) => c !== counted.choice)
-                  .map((c, i) => (
-                    <label key={c} class="big-choice">
-                      <input
-                        id={i === 0 ? id : undefined}
-                        type="radio"
-                        name={id}
-                        checked={choice === c}
-                        onChange={() => choose(c)}
-                      />{" "}
-                      <span>{choiceName(desk, c)}</span>
-                    </label>
-                  ))
-              )}
-            </fieldset>
-            <Field id={`${id}-text`} lines={2} max={4000} label={t("web/claim-text")} value={text} set={write} />
-            <p class="note d-block">{t("web/claim-how")}</p>
-            <Trouble of={doing} all={desk.all} />
-            <OwnReaders named line="web/who-reads-claim" unquoted="web/who-reads-claim-unquoted" />
-          </Form>
-        )}
-      </div>
+      {open && (
+        <Form
+          check={() => (chosen ? {} : { [id]: { key: "web/vote-lacks-choice" } })}
+          send={save}
+          action={t("web/claim-send")}
+          cancel={() => setOpen(false)}
+          label={t("web/contest-vote")}
+        >
+          <p>{t("web/claim-counted", { choice: saying(desk, counted.choice, counted.selection) })}</p>
+          <fieldset class="big-choices">
+            <legend>{t("web/claim-question")}</legend>
+            {among ? (
+              <Picker d={desk.d} id={id} marks={marks} set={mark} options={desk.d.options ?? []} />
+            ) : (
+              choicesOf(desk, false)
+                .filter((c) => c !== counted.choice)
+                .map((c, i) => (
+                  <label key={c} class="big-choice">
+                    <input
+                      id={i === 0 ? id : undefined}
+                      type="radio"
+                      name={id}
+                      checked={choice === c}
+                      onChange={() => choose(c)}
+                    />{" "}
+                    <span>{choiceName(desk, c)}</span>
+                  </label>
+                ))
+            )}
+          </fieldset>
+          <Field id={`${id}-text`} lines={2} max={4000} label={t("web/claim-text")} value={text} set={write} />
+          <p class="note d-block">{t("web/claim-how")}</p>
+          <Trouble of={doing} all={desk.all} />
+          <OwnReaders named line="web/who-reads-claim" unquoted="web/who-reads-claim-unquoted" />
+        </Form>
+      )}
     </>
   );
 }
@@ -148,7 +146,7 @@ export function Claim({ desk, dispute }: { desk: Desk; dispute: OpenDisputeViewJ
 }
 
 // Corrected shows a corrected ballot with the count before and after.
-export function Corrected({ desk, c }: { desk: Desk; c: CorrectedBallotViewJson }) {
+function Corrected({ desk, c }: { desk: Desk; c: CorrectedBallotViewJson }) {
   const count = (outcome: string | number | undefined, tally: TallyJson | undefined, winners: string[] = []): string =>
     [winners.length > 0 ? list(winners.map((id) => titled(desk.d, id))) : label("outcome", outcome), counted(tally)]
       .filter(Boolean)

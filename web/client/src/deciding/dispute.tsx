@@ -54,16 +54,14 @@ function Says({ desk, id: own, opens, label, what, hint, lacks, action, alwaysQu
   };
   return (
     <>
-      <div class="acts"><Act look="small" expanded={open} controls={`${id}-part`} onClick={() => setOpen(!open)}>{opens}</Act></div>
-      <div id={`${id}-part`} hidden={!open}>
-        {open && (
-          <Form check={() => text.trim() ? {} : { [id]: { key: lacks } }} send={save} action={t(action)} cancel={() => setOpen(false)} label={t(label)}>
-            <Field id={id} lines={3} max={4000} label={t(what)} hint={t(hint)} value={text} set={set} />
-            <Trouble of={doing} all={desk.all} />
-            <OwnReaders named line="web/who-reads-dispute" unquoted={alwaysQuoted ? undefined : "web/who-reads-dispute-unquoted"} />
-          </Form>
-        )}
-      </div>
+      <div class="acts"><Act look="small" expanded={open} onClick={() => setOpen(!open)}>{opens}</Act></div>
+      {open && (
+        <Form check={() => text.trim() ? {} : { [id]: { key: lacks } }} send={save} action={t(action)} cancel={() => setOpen(false)} label={t(label)}>
+          <Field id={id} lines={3} max={4000} label={t(what)} hint={t(hint)} value={text} set={set} />
+          <Trouble of={doing} all={desk.all} />
+          <OwnReaders named line="web/who-reads-dispute" unquoted={alwaysQuoted ? undefined : "web/who-reads-dispute-unquoted"} />
+        </Form>
+      )}
     </>
   );
 }

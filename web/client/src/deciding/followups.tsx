@@ -1,6 +1,6 @@
-// What became of earlier decisions: to be done, late, done, refused, reversed. As a list for the screens of an initiative and of a person.
+// What became of earlier decisions: to be done, late, done, refused, reversed. As a list in the live meeting.
 import { ask, useAsked } from "../api";
-import type { DecisionSummaryJson, InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { DecisionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
 import { StateName } from "../parts/badges";
 import { isAdopted } from "../parts/outcomelabel";
 import { wordsInList, sentences } from "../parts/outcomewords";
@@ -13,22 +13,18 @@ import { t } from "../words";
 const hasFollowUp = (d: DecisionSummaryJson): boolean => isAdopted(d.summary) && (pending(d) || !d.summary?.label?.startsWith("decided"));
 
 // FollowUps lists the earlier decisions of an initiative of which something is to be said; what is late comes first.
-export function FollowUps({ workspace, initiative, view, mine, known = "", sequence }: {
+export function FollowUps({ workspace, initiative, known, sequence }: {
   workspace: string;
   initiative: string;
-  // The initiative, where the screen has it already.
-  view?: InitiativeViewJson;
-  // Only what this person is to carry out.
-  mine?: string;
   // What the screen knows of decisions: when it changes, the list is asked for anew, at least as new as the sequence.
-  known?: string;
+  known: string;
   sequence?: string | undefined;
 }) {
-  const asked = useAsked(`${workspace} ${initiative} ${view?.sequence ?? ""} ${known}`, (signal) => view ? Promise.resolve(view) : ask("InitiativeService/GetInitiative", { workspace, initiative, recent: true, ...sequence && { atLeastSequence: sequence } }, signal));
-  const shown = view ?? asked.data;
+  const asked = useAsked(`${workspace} ${initiative} ${known}`, (signal) => ask("InitiativeService/GetInitiative", { workspace, initiative, recent: true, ...sequence && { atLeastSequence: sequence } }, signal));
+  const shown = asked.data;
   if (!shown) return asked.problem ? <Problem asked={asked} /> : <Loading />;
   const all = people(shown.participants);
-  const list = (shown.decisions ?? []).filter((d) => mine === undefined || d.implementer === mine).filter((d) => hasFollowUp(d) || d.contested);
+  const list = (shown.decisions ?? []).filter((d) => hasFollowUp(d) || d.contested);
   if (list.length === 0) return <Empty>{t("web/follow-none")}</Empty>;
   const rank = (d: DecisionSummaryJson) => d.summary?.label === "overdue" ? 0 : d.summary?.waitsFor || /unsent|waiting|passed_on/.test(d.summary?.label ?? "") ? 1 : 2;
   return (

@@ -82,31 +82,29 @@ function Write({ desk, id, number, opens, what, hint }: WriteProps) {
   return (
     <>
       <div class="acts">
-        <Act look="small" expanded={open} controls={`${id}-part`} onClick={() => setOpen(!open)}>
+        <Act look="small" expanded={open} onClick={() => setOpen(!open)}>
           {t(opens)}
         </Act>
       </div>
-      <div id={`${id}-part`} hidden={!open}>
-        {open && (
-          <Form
-            check={() => (text.trim() ? {} : { [id]: { key: "web/inquiry-lacks" } })}
-            send={submit}
-            action={t("web/inquiry-send")}
-            cancel={() => setOpen(false)}
-            label={t(opens)}
-          >
-            <Field
-              id={id}
-              lines={3}
-              max={2000}
-              label={t(what)}
-              hint={hint && t("web/inquiry-hint")}
-              value={text}
-              set={set}
-            />
-          </Form>
-        )}
-      </div>
+      {open && (
+        <Form
+          check={() => (text.trim() ? {} : { [id]: { key: "web/inquiry-lacks" } })}
+          send={submit}
+          action={t("web/inquiry-send")}
+          cancel={() => setOpen(false)}
+          label={t(opens)}
+        >
+          <Field
+            id={id}
+            lines={3}
+            max={2000}
+            label={t(what)}
+            hint={hint && t("web/inquiry-hint")}
+            value={text}
+            set={set}
+          />
+        </Form>
+      )}
     </>
   );
 }

@@ -150,12 +150,12 @@ export function Hands({ desk }: { desk: Desk }) {
 const showOfHands = () => import("./showofhands");
 
 function HandsOnProposal({ desk }: { desk: Desk }) {
-  const [open, setOpen] = useState(false), [hands, setHands] = useState<Raised>({}), id = useId();
+  const [open, setOpen] = useState(false), [hands, setHands] = useState<Raised>({});
   const done = () => { setHands({}); setOpen(false); };
   return (
     <>
-      <div class="acts"><Act expanded={open} controls={id} onClick={() => setOpen(!open)}>{t("web/hands")}</Act></div>
-      <div id={id} hidden={!open}>{open && <Listed desk={desk}>{(whole) => <Loaded file={showOfHands}>{(m) => <m.ShowOfHands desk={whole} hands={hands} setHands={setHands} done={done} />}</Loaded>}</Listed>}</div>
+      <div class="acts"><Act expanded={open} onClick={() => setOpen(!open)}>{t("web/hands")}</Act></div>
+      <div hidden={!open}>{open && <Listed desk={desk}>{(whole) => <Loaded file={showOfHands}>{(m) => <m.ShowOfHands desk={whole} hands={hands} setHands={setHands} done={done} />}</Loaded>}</Listed>}</div>
     </>
   );
 }

@@ -3,7 +3,7 @@
 import type { DecisionViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 
 // mostNear is the maximum number of such votes, mostNamed the maximum number of voters in each.
-export const mostNear = 12,
+const mostNear = 12,
   mostNamed = 40;
 
 // near returns their ids: open votes first, then those of the current item; within an item the latest first, as on

@@ -1,7 +1,7 @@
 // Reasoned objections, as the acts and amendments of a decision tell them.
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 
-export interface Objection {
+interface Objection {
   // Whose, as a pseudonym.
   by: string;
   // Who said it, when that was somebody else.

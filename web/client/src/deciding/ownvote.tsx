@@ -54,7 +54,6 @@ const castByOthers: Record<string, Key> = {
 function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
   const [open, show] = useState(false),
     doing = useDoing(),
-    id = `wrong-${desk.id.split(":").at(-1)}`,
     choice = choiceName(desk, String(counted.choice));
   const sentence = castByOthers[counted.origin ?? ""] ?? "web/own-vote";
   const claim = (really: ReturnType<typeof choicesOf>[number]) =>
@@ -67,13 +66,13 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
     <>
       <p>
         {!me.value?.shared && t(sentence, { choice, who: recorderOf(desk, counted) })}{" "}
-        <Act look="small" expanded={open} controls={id} onClick={() => show(!open)}>
+        <Act look="small" expanded={open} onClick={() => show(!open)}>
           {t(
             me.value?.shared || counted.origin === "BALLOT_ORIGIN_PROXY" ? "web/own-vote-unseen" : "web/own-vote-wrong",
           )}
         </Act>
       </p>
-      <fieldset id={id} hidden={!open}>
+      <fieldset hidden={!open}>
         <legend class="h6">{t("web/claim-question")}</legend>
         <p>{t("web/claim-how")}</p>
         <OwnReaders named line="web/who-reads-claim" unquoted="web/who-reads-claim-unquoted" />

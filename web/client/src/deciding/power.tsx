@@ -46,10 +46,10 @@ export function PowerPanel({ rule, electors, use }: { rule: RuleJson; electors: 
   );
 }
 
-export interface Side { name: string; who: string; voters: number; alone: Hundred | undefined; among: Hundred | undefined; stops: boolean; decides: boolean }
+interface Side { name: string; who: string; voters: number; alone: Hundred | undefined; among: Hundred | undefined; stops: boolean; decides: boolean }
 
 // sidesIn gives the sides to show, of those that have a vote: the users first, the wider circle only where it is wider, then every other constituency.
-export function sidesIn(groups: SeatPowerJson[]): Side[] {
+function sidesIn(groups: SeatPowerJson[]): Side[] {
   const of = (who: string) => groups.find((g) => g.who === who), strict = of("users:strict"), broad = of("users:broad");
   const shown = [strict, broad && broad.voters !== strict?.voters ? broad : undefined, ...groups.filter((g) => g.who?.startsWith("constituency:") && (g.who !== "constituency:user" || g.voters !== strict?.voters))];
   return shown.filter((g) => g !== undefined && (g.voters ?? 0) > 0).map((g) => g!).map((g) => ({

@@ -38,13 +38,7 @@ export function SecondCall({ desk }: { desk: Desk }) {
     setOpen(false);
   };
   return (
-    <Form
-      check={() => ({})}
-      send={send}
-      action={t("web/second-call")}
-      cancel={() => setOpen(false)}
-      label={t("web/second-call")}
-    >
+    <Form send={send} action={t("web/second-call")} cancel={() => setOpen(false)} label={t("web/second-call")}>
       <p>
         {t("web/second-call-what")}{" "}
         {quorum?.count ? t("web/second-call-needs", { n: quorum.count }) : !quorum && t("web/second-call-any")}

@@ -7,7 +7,7 @@ import { needed } from "../rule";
 import { type Key, constituency, t } from "../words";
 
 // sideSays returns the sentence for a constituency.
-export function sideSays(side: SeatPowerJson): Key {
+function sideSays(side: SeatPowerJson): Key {
   const passes = side.initiate === "1",
     stops = side.prevent === "1";
   if (passes) return stops ? "web/side-decides" : "web/side-passes";

@@ -3,7 +3,7 @@ import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { awaited } from "./ballots";
 import { boxed, votedN } from "./box";
 
-export interface Turnout {
+interface Turnout {
   voted: number;
   // People who can vote now and have not.
   awaited: number;

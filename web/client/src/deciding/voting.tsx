@@ -183,4 +183,4 @@ function Choose({ desk, e, objected, voted, finish }: { desk: Desk; e: ElectorJs
 const object = (desk: Desk, who: string, kind: "ACT_KIND_OBJECTION_RAISED" | "ACT_KIND_OBJECTION_WITHDRAWN", reason = ""): void =>
   sendAfterBallot("DecisionService/RecordAct", { ...of(desk), ...roundOf(desk), act: { kind, by: desk.mine!, objector: who }, ...(reason ? { reason: { clear: reason } } : {}) }, aboutObjection(desk.id, who), reason);
 
-export const Tick = () => <svg class="sign" viewBox="0 0 24 24" aria-hidden="true" focusable="false"><circle cx="12" cy="12" r="10" /><path d="M7 12.5l3.5 3.5L17 9" /></svg>;
+const Tick = () => <svg class="sign" viewBox="0 0 24 24" aria-hidden="true" focusable="false"><circle cx="12" cy="12" r="10" /><path d="M7 12.5l3.5 3.5L17 9" /></svg>;

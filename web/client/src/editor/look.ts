@@ -16,7 +16,7 @@ export interface Withholding {
   greyTexts: string[];
 }
 
-export type Range = [number, number];
+type Range = [number, number];
 
 export interface Look {
   decorations: DecorationSet;

@@ -10,7 +10,7 @@ import { marks, nodes } from "./schema";
 
 export type Verdict = Pick<Run, "name" | "notAName">;
 
-export interface Span {
+interface Span {
   from: number;
   to: number;
   verdict: Verdict;

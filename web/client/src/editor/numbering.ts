@@ -1,7 +1,7 @@
 // A list's numbering is how it writes the number one, such as "a)". The usual "1." is empty. pkg/text/locale/numbering.go is the
 // twin of labelOf.
 
-export interface Numbered {
+interface Numbered {
   number: number;
   numbering: string;
 }

@@ -13,7 +13,7 @@ const storedKinds: Partial<Record<Kind, ParagraphKindJson>> = {
   row: "PARAGRAPH_KIND_ROW",
 };
 
-export interface Saved extends Written {
+interface Saved extends Written {
   // The index of its line.
   line: number;
 }
@@ -61,7 +61,7 @@ export function paragraphsOf(lines: PlacedLine[], names: Names): Saved[] {
   return saved;
 }
 
-export function contentOf(runs: Run[]): Fragment {
+function contentOf(runs: Run[]): Fragment {
   const text = runs.map((run) => run.text || "\ufffc").join("");
   const verdictOf = (run?: Run) => run?.text && (run.name ? { name: run.name } : run.notAName && { notAName: true });
   const isSameVerdict = (a?: Run, b?: Run) => JSON.stringify(verdictOf(a)) === JSON.stringify(verdictOf(b));

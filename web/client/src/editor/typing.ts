@@ -17,7 +17,7 @@ const longPause = 20_000; // milliseconds without a key, after which an unfinish
 
 const editors = new Map<string, Editor>();
 
-export interface Typing {
+interface Typing {
   editor: RefObject<Editor | undefined>;
   // The field has words that are not in the outbox yet.
   isUnfinished: boolean;

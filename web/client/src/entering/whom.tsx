@@ -31,7 +31,7 @@ const others: Record<string, Key> = {
 export const sideAnswer = (side: string): Key | undefined => common[side] ?? others[side];
 
 // `side` is empty until the person chooses.
-export interface WhomAnswer {
+interface WhomAnswer {
   side: string;
   employed: boolean;
 }

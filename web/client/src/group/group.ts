@@ -26,8 +26,7 @@ export async function backToSettings(group: Group, { sequence = "0" }: { sequenc
 export const membersOf = ({ participants = [] }: InitiativeViewJson): ParticipantViewJson[] =>
   participants.filter((p) => !p.forgotten && !p.mergedInto && !p.membershipEnd && !p.body);
 
-export const facilitates = ({ grant }: GrantLineJson): boolean =>
-  grant === "GRANT_FACILITATE" || grant === "GRANT_ADMINISTER";
+const facilitates = ({ grant }: GrantLineJson): boolean => grant === "GRANT_FACILITATE" || grant === "GRANT_ADMINISTER";
 
 // facilitatorsOf counts a person with a right in the whole department only while she is a member, as the gateway does.
 export function facilitatorsOf(view: InitiativeViewJson, grants: GrantLineJson[]): GrantLineJson[] {

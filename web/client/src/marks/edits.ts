@@ -33,7 +33,7 @@ export const inPlainField = (runs: Run[]): Run[] =>
 export const withRuns = (runs: Run[], [from, to]: Range, replacement: Run[]): Run[] =>
   joinRuns([...sliceRuns(runs, 0, from), ...replacement, ...sliceRuns(runs, to)]);
 
-export const withMark = (runs: Run[], range: Range, mark: Mark): Run[] =>
+const withMark = (runs: Run[], range: Range, mark: Mark): Run[] =>
   withRuns(runs, range, [{ text: plainOf(runs).slice(...range), ...mark }]);
 
 // wholeWords returns the words that a range touches, without the signs around them.

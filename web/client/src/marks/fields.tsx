@@ -19,7 +19,7 @@ export const NamesLine = createContext<(props: FieldText) => ComponentChildren>(
 
 export const FieldNames = (props: FieldText) => <>{useContext(NamesLine)(props)}</>;
 
-export interface Marked {
+interface Marked {
   text: string;
   runs: TextRunJson[];
   // The writer has corrected a mark, which is a change even if the words are the same.

@@ -146,22 +146,12 @@ export const tasksOf = (here: Here) => ({
 });
 
 // Part is a fold that renders its content only while it is open.
-export function Part({
-  name,
-  title,
-  level: H = "h3",
-  children,
-}: {
-  name: string;
-  title: string;
-  level?: "h2" | "h3";
-  children: ComponentChildren;
-}) {
+export function Part({ name, title, children }: { name: string; title: string; children: ComponentChildren }) {
   const [open, turn] = useOpened(name);
   return (
     <details class="fold" open={open} onToggle={(e) => e.currentTarget.open !== open && turn(e.currentTarget.open)}>
       <summary>
-        <H id={name}>{title}</H>
+        <h3 id={name}>{title}</h3>
       </summary>
       {open && children}
     </details>

@@ -26,7 +26,7 @@ export function Trouble({ of, all }: { of: { problem: Message | undefined }; all
 }
 
 // byName has a message call people as the group does.
-export function byName(message: Message, all: People): Message {
+function byName(message: Message, all: People): Message {
   const who = message.with?.participant;
   return typeof who === "string" ? { ...message, with: { ...message.with, participant: named(all, who) } } : message;
 }
@@ -41,4 +41,4 @@ export async function naming<T>(all: People, work: Promise<T>): Promise<T> {
 }
 
 // Act is a button that is plain unless it says otherwise.
-export const Act = ({ look = "plain", ...rest }: Omit<ComponentProps<typeof Button>, "look"> & { look?: "main" | "plain" | "away" | "small"; controls?: string }) => <Button look={look} {...rest} />;
+export const Act = ({ look = "plain", ...rest }: ComponentProps<typeof Button>) => <Button look={look} {...rest} />;

@@ -124,7 +124,7 @@ export function Thumbs({ here, close }: { here: Here; close: () => void }) {
 
 const hour = 3_600_000; // milliseconds without a break before one is proposed
 
-export const breakDue = (here: Here): boolean => {
+const breakDue = (here: Here): boolean => {
   const since = Date.parse(here.view.withoutBreakSince ?? "");
   return here.open && !here.view.session?.writtenLater && since > 0 && now() - since >= hour;
 };

@@ -8,7 +8,7 @@ import { own } from "../typed";
 import { day, t } from "../words";
 
 // Placed is a task with the address of its group.
-export interface Placed extends TaskViewJson {
+interface Placed extends TaskViewJson {
   workspace: string;
   initiative: string;
 }

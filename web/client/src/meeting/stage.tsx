@@ -122,7 +122,7 @@ function Quiet({ here, doing }: { here: Here; doing: Doing }) {
     void doing.tell("SessionService/AnswerCircle", { ...of, participant: here.mine ?? "", passed: true });
   return (
     <p class="two">
-      {here.takesPart && !here.present ? (
+      {!here.present ? (
         <Button look="plain" busy={doing.busy} onClick={afar}>
           {t("web/room-from-afar")}
         </Button>

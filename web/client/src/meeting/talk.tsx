@@ -8,7 +8,7 @@ import { tone } from "../parts/tone";
 import { constituency, duration, number, t } from "../words";
 import type { Here } from "./here";
 
-export interface Talked { who: string; seconds: number; contributions: number }
+interface Talked { who: string; seconds: number; contributions: number }
 
 // talkOf gives persons and perspectives, the longest first.
 export function talkOf(view: SessionViewJson): { persons: Talked[]; perspectives: Talked[] } {
@@ -21,7 +21,7 @@ export function talkOf(view: SessionViewJson): { persons: Talked[]; perspectives
 }
 
 export const TalkBySide = ({ perspectives, total }: { perspectives: Talked[]; total: number }) => (
-  <Bar share caption={t("web/speaking-caption", { time: duration(total) })} of={[t("web/constituency"), t("web/time")]}
+  <Bar caption={t("web/speaking-caption", { time: duration(total) })} of={[t("web/constituency"), t("web/time")]}
     parts={perspectives.map((l) => ({ name: constituency(l.who), value: l.seconds, said: duration(l.seconds), look: l.who, fill: tone(l.who) }))} />
 );
 

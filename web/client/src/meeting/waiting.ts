@@ -1,7 +1,7 @@
 // Groups the entries that wait for the facilitator: forty raised hands on one item are one entry.
 import type { WaitingJson } from "../gen/tavolo/api/v1/record_pb";
 
-export interface Wait {
+interface Wait {
   w: WaitingJson;
   // The pseudonyms of the people who wait.
   who: string[];

@@ -24,11 +24,6 @@ export function RoleName({ role }: { role: string | undefined }) {
   return <span class={`role-name ${known}`}>{roleWord(known)}</span>;
 }
 
-export function OutcomeName({ outcome }: { outcome: string | number | undefined }) {
-  const word = label("outcome", outcome);
-  return word === undefined ? null : <strong class={`outcome ${String(outcome).slice(8).toLowerCase()}`}>{word}</strong>;
-}
-
 // StateName is the one label of an outcome.
 export function StateName({ d }: { d: Summarized }) {
   const { label, tone } = outcomeLabel(d.summary);

@@ -1,12 +1,12 @@
 // A bar of parts, and the same figures as a table beside it. The bar is a picture of the table, so it is hidden from who hears the screen.
-import { number, t } from "../words";
+import { t } from "../words";
 import { Head, Row, Table } from "./table";
 
-export interface Part {
+interface Part {
   name: string;
   value: number;
-  // What is said of the value: a count as it is, seconds as minutes. The value itself when absent.
-  said?: string;
+  // What is said of the value, such as seconds as minutes.
+  said: string;
   look: string;
   fill: string;
 }
@@ -19,19 +19,19 @@ export function hundredths(values: number[]): number[] {
   return parts;
 }
 
-export function Bar({ caption, of, parts, share = false }: { caption: string; of: [string, string]; parts: Part[]; share?: boolean }) {
-  const all = parts.reduce((sum, p) => sum + p.value, 0), shares = share && all > 0 ? hundredths(parts.map((p) => p.value)) : [];
+export function Bar({ caption, of, parts }: { caption: string; of: [string, string]; parts: Part[] }) {
+  const all = parts.reduce((sum, p) => sum + p.value, 0), shares = all > 0 ? hundredths(parts.map((p) => p.value)) : [];
   return (
     <div class="bar-and-table">
       <div class="chart d-flex" aria-hidden="true">
         {parts.map((p) => p.value > 0 && <span key={p.look} class={p.look} style={{ flexGrow: p.value, background: p.fill }} />)}
       </div>
-      <Table narrow caption={caption} columns={share ? [...of, t("web/share")] : of}>
+      <Table narrow caption={caption} columns={[...of, t("web/share")]}>
         {parts.map((p, i) => (
           <Row key={p.look}>
             <Head><svg class="swatch" viewBox="0 0 8 8" aria-hidden="true" focusable="false"><rect fill={p.fill} width="8" height="8" /></svg>{p.name}</Head>
-            <td role="cell">{p.said ?? number(p.value)}</td>
-            {share && <td role="cell">{all > 0 ? t("web/of-hundred", { n: shares[i] ?? 0 }) : t("web/none-yet")}</td>}
+            <td role="cell">{p.said}</td>
+            <td role="cell">{all > 0 ? t("web/of-hundred", { n: shares[i] ?? 0 }) : t("web/none-yet")}</td>
           </Row>
         ))}
       </Table>

@@ -317,6 +317,6 @@ export function Button({ children, onClick, look = "main", submit, busy, disable
 }
 
 // Notice sets something apart: to know, to be careful about, or that it went well.
-export function Notice({ look = "care", children }: { look?: "know" | "care" | "well" | "bad"; children: ComponentChildren }) {
+export function Notice({ look = "care", children }: { look?: "know" | "care"; children: ComponentChildren }) {
   return <div class={`notice ${look}`}>{children}</div>;
 }

@@ -11,7 +11,7 @@ export const languageNames: Record<Language, Key> = {
 };
 
 // chooseLanguage shows a language, and has the server keep it for the person and for this browser.
-export function chooseLanguage(language: Language): void {
+function chooseLanguage(language: Language): void {
   const keep = async () => {
     me.value = await ask("AccountService/SetLanguage", { language });
   };

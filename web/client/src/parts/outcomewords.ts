@@ -5,7 +5,7 @@ import { type Key, day, label, quoted, t } from "../words";
 import { type OutcomeLabel, isAdopted, labelCode, outcomeLabel } from "./outcomelabel";
 
 // Names are the people in an outcome. Without them, the words say "one member" or "the group".
-export interface Names {
+interface Names {
   askedBy?: string | undefined;
   // Wrote down the answer or, while there is none, that the request was handed over.
   recordedBy?: string | undefined;

@@ -3,7 +3,7 @@ import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { label, number, t } from "../words";
 
 // abstentions returns the number of abstentions, or says that the minutes do not state it.
-export const abstentions = (d: DecisionViewJson): string => d.tally?.abstainUnknown ? t("web/tally-unknown") : of(d.tally?.abstain);
+const abstentions = (d: DecisionViewJson): string => d.tally?.abstainUnknown ? t("web/tally-unknown") : of(d.tally?.abstain);
 const of = (weight: string | number | undefined): string => number(Number(weight ?? 0));
 
 // untold says why there are no figures of a vote: it was secret, they would tell a side, or the reader is an evaluator. Undefined where there are.

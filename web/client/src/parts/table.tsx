@@ -20,8 +20,8 @@ export function Table({ caption, columns, narrow = false, children }: {
   );
 }
 
-export function Row({ class: name, children }: { class?: string | undefined; children: ComponentChildren }) {
-  return <tr role="row" class={name}>{children}</tr>;
+export function Row({ children }: { children: ComponentChildren }) {
+  return <tr role="row">{children}</tr>;
 }
 
 // Head is the cell that names the row.
@@ -29,6 +29,6 @@ export function Head({ children }: { children: ComponentChildren }) {
   return <th role="rowheader" scope="row">{children}</th>;
 }
 
-export function Cell({ of, class: name, children }: { of: string; class?: string; children: ComponentChildren }) {
-  return <td role="cell" class={name}><span class="of" aria-hidden="true">{of}</span><div>{children}</div></td>;
+export function Cell({ of, children }: { of: string; children: ComponentChildren }) {
+  return <td role="cell"><span class="of" aria-hidden="true">{of}</span><div>{children}</div></td>;
 }

@@ -6,7 +6,7 @@ import type { Answer } from "./guess";
 import { type Decided, hasTotals, otherBody } from "./meeting";
 import { type Terms, isException } from "./terms";
 
-export type KindAnswer = Partial<Pick<Decided, "kind" | "how" | "hearing">>;
+type KindAnswer = Partial<Pick<Decided, "kind" | "how" | "hearing">>;
 
 const kinds: [Key, KindAnswer][] = [
   ["web/kind-decided", { kind: "decided" }],

@@ -78,7 +78,7 @@ export const withoutOffer = (m: Meeting, offer: Unused): Meeting => ({
 });
 
 // withoutSuggestion removes the suggestions that cover a sentence.
-export const withoutSuggestion = (m: Meeting, { line, words }: Sentence): Meeting => ({
+const withoutSuggestion = (m: Meeting, { line, words }: Sentence): Meeting => ({
   ...m,
   unused: m.unused.filter((u) => u.line !== line || !overlaps(u.words, words)),
 });
@@ -219,7 +219,7 @@ export function sentenceAfter(m: Meeting, { line, words }: Sentence): string {
 }
 
 // hasOwnTitle reports whether an item has a title that is more than the start of its decision.
-export const hasOwnTitle = (item: Point): boolean =>
+const hasOwnTitle = (item: Point): boolean =>
   item.title !== "" &&
   !item.decisions.some((d) => d.source === item.line && d.words.startsWith(item.title.replace(/ …$/, "")));
 

@@ -270,7 +270,6 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
     return (
       <ElsewhereSheet
         {...common}
-        asksFollowed
         first={{ ...d, wording: d.words }}
         present={presentIn(m).length}
         save={({ wording, by, hearing, followed, matter }) =>

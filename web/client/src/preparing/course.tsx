@@ -31,7 +31,7 @@ export function Otherwise({ here }: { here: Here }) {
     );
   }
   if (s?.endUnconfirmed) return <EndedByItself here={here} />;
-  if (s?.forgotten) return here.facilitates ? <p class="notice">{t(here.open ? "web/forgotten-open" : "web/forgotten-prepared")}</p> : null;
+  if (s?.forgotten) return here.facilitates ? <p class="notice">{t("web/forgotten-prepared")}</p> : null;
   return before && here.prepared ? <p class="note d-block">{t("web/moved-from", { when: dayAndTime(before) })}</p> : null;
 }
 
@@ -54,7 +54,7 @@ function EndedByItself({ here }: { here: Here }) {
 }
 
 // Course is what whoever leads can do about a meeting that goes otherwise.
-export function Course({ here }: { here: Here }) {
+function Course({ here }: { here: Here }) {
   const s = here.view.session, off = s?.phase === "SESSION_PHASE_CALLED_OFF", of = { workspace: here.workspace, session: here.session };
   const voted = (here.view.items ?? []).some((i) => (i.decisions ?? []).some((d) => d.openedAt));
   return (

@@ -65,7 +65,7 @@ function Before({ item }: { item: ItemViewJson }) {
 }
 
 // isWeb lets only addresses of the web become links: another kind could run something here.
-export const isWeb = (url: string): boolean => {
+const isWeb = (url: string): boolean => {
   try {
     return ["http:", "https:"].includes(new URL(url).protocol);
   } catch {

@@ -11,18 +11,16 @@ export function moved<T>(list: readonly T[], from: number, to: number): T[] {
 // placeOf gives where a thing let go at a height would stand among the others, whose middles are given from top to bottom.
 export const placeOf = (y: number, middles: readonly number[]): number => middles.filter((m) => m < y).length;
 
-export interface Times {
+interface Times {
   // Minutes of all that were estimated.
   planned: number;
   // Items without an estimate.
   open: number;
-  // Minutes that the session has; 0: not planned.
-  available: number;
   // What is left; below zero: it does not fit.
   left: number;
 }
 
 export function times(items: readonly { minutes?: number }[], available: number): Times {
   const planned = items.reduce((sum, i) => sum + (i.minutes ?? 0), 0);
-  return { planned, open: items.filter((i) => !i.minutes).length, available, left: available - planned };
+  return { planned, open: items.filter((i) => !i.minutes).length, left: available - planned };
 }

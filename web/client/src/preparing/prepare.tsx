@@ -20,8 +20,6 @@ import { Propose } from "./propose";
 import type { Table } from "./table";
 import "./prepare.css";
 
-export { Propose };
-
 interface Props {
   workspace: string;
   view: SessionViewJson;

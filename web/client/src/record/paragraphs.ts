@@ -70,7 +70,7 @@ export function breakLong({ runs, layout }: Written): Written[] {
   ].filter((part) => /\S/.test(plainOf(part.runs)));
 }
 
-export interface Difference<A, B> {
+interface Difference<A, B> {
   // The index of the first removed element, or of the one before which the added ones go.
   at: number;
   removed: A[];

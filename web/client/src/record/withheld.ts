@@ -9,7 +9,7 @@ export interface MarkedParagraph {
   layout?: ParagraphLayoutJson | undefined;
 }
 
-export type Range = [from: number, to: number];
+type Range = [from: number, to: number];
 
 const typedPoint = /^[ \t]*(?:[-*•–—·][ \t]*[^-\d ]|[-*•–—·][ \t]|(?:\d{1,2}|[a-z])[.)][ \t])/;
 

@@ -19,8 +19,6 @@ type Answers = Required<OutsideDecision>;
 
 interface Props extends SheetProps<OutsideDecision> {
   present: number;
-  // After a hearing, the sheet also asks whether the decision followed the group.
-  asksFollowed?: boolean;
 }
 
 export function ElsewhereSheet(props: Props) {
@@ -28,7 +26,7 @@ export function ElsewhereSheet(props: Props) {
   const { answers, change, close } = useAnswers(props);
   const wording = answers.wording.trim();
   const claim = { matter: answers.matter };
-  const asksFollowed = props.asksFollowed && answers.hearing === "HEARING_HEARD_FIRST";
+  const asksFollowed = answers.hearing === "HEARING_HEARD_FIRST";
 
   const check = (): Problems => ({
     ...(present === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),

@@ -6,7 +6,7 @@ import { PeopleChips } from "./chips";
 import { Dialog } from "./dialog";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 
-export interface MemberRequest {
+interface MemberRequest {
   wording: string;
   // Empty: not recorded.
   askedBy: string;

@@ -15,7 +15,7 @@ import { Totals, choices } from "./totals";
 
 export type Ballot = "for" | "against" | "abstain";
 
-export interface Vote extends About {
+interface Vote extends About {
   wording: string;
   known: "all" | "counted" | "named";
   tally: TypedTotals;

@@ -32,7 +32,7 @@ export const isRunning = ({ phase, endUnconfirmed }: SessionSummaryJson = {}): b
   phase === "SESSION_PHASE_OPEN" || endUnconfirmed === true;
 
 // meetingsToKeep returns the running meetings, the nearest prepared ones, and the last one until its approval.
-export function meetingsToKeep(sessions: SessionSummaryJson[], time: number): SessionSummaryJson[] {
+function meetingsToKeep(sessions: SessionSummaryJson[], time: number): SessionSummaryJson[] {
   const distance = ({ startsAt = "" }: SessionSummaryJson) => Math.abs((Date.parse(startsAt) || 0) - time);
   const prepared = sessions
     .filter((s) => s.phase === "SESSION_PHASE_PREPARED")
