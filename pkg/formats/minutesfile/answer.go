@@ -47,7 +47,7 @@ type AnswerDecision struct {
 	Tied     []string     `json:"tied,omitempty"`
 	ClosedAt time.Time    `json:"closed_at"`
 	Roles    []AnswerRole `json:"roles"`
-	// Course is only in the CSV format, because AnswerSchema admits no further keys.
+	// Course is only in the CSV format, because answer.schema.json admits no further keys.
 	Course AnswerCourse `json:"-"`
 }
 

@@ -61,21 +61,12 @@ func (f *File) unlistedVoters(d *Decision) int64 {
 		return 0
 	}
 
-	voters := int64(len(d.Electorate)) + headCountSum(d.PresentCount)
+	voters := int64(len(d.Electorate)) + d.PresentCount.sum()
 	return max(0, min(voters, d.Tally.Sum())-f.countPeople())
 }
 
 func (f *File) countPeople() int64 {
-	return int64(len(f.Participants)) + headCountSum(f.Session.PresentCount)
-}
-
-func headCountSum(count *HeadCount) (sum int64) {
-	if count != nil {
-		for _, people := range *count {
-			sum += people
-		}
-	}
-	return sum
+	return int64(len(f.Participants)) + f.Session.PresentCount.sum()
 }
 
 // possibleVotes returns the highest number of votes that could have been cast in d, in total and by constituency. If

@@ -6,7 +6,7 @@ import (
 )
 
 // This file has the object codecs (see keys.go) of a decision and its parts: charter, rule, quorum, electorate, tallies
-// and acts. Write emits the keys in the order of the codecs.
+// and acts. JSON emits the keys in the order of the codecs.
 
 var decisionCodec = objectCodec[Decision]{
 	name: "decision",
@@ -288,7 +288,7 @@ var proxyCodec = objectCodec[Proxy]{
 	},
 }
 
-// noDefault is passed as the default value of a number field that must always be written. Write omits a field that
+// noDefault is passed as the default value of a number field that must always be written. JSON omits a field that
 // equals its default, and no valid number equals -1.
 const noDefault = -1
 

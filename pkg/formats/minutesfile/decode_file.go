@@ -6,7 +6,7 @@ import (
 )
 
 // This file has the object codecs (see keys.go) of the file itself and of its department, initiative, session,
-// participants, items and contributions. Write emits the keys in the order of the codecs.
+// participants, items and contributions. JSON emits the keys in the order of the codecs.
 
 var fileCodec = objectCodec[File]{
 	name: "file",

@@ -70,7 +70,7 @@ func fileWithSession(title, opened string) string {
 func TestParse_SoftLineBreaksSeparateWords(t *testing.T) {
 	t.Parallel()
 	good := readTestdata(t, "every-key.yaml")
-	asJSON := encode(t, parse(t, "every-key.yaml", good), "json")
+	asJSON := encode(parse(t, "every-key.yaml", good), "json")
 	for _, soft := range []string{"\v", "\f", "\u0085", "\u2028", "\u2029"} {
 		for want, file := range map[string][]byte{"Scelta del logo": good, "Scelta\ndel logo": asJSON} {
 			text := bytes.Replace(file, []byte("Scelta del logo"), []byte("Scelta"+soft+"del logo"), 1)

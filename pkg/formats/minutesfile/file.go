@@ -25,7 +25,7 @@ import (
 // Format is the only valid value of the key `format`.
 const Format = "tavolo-minutes/1"
 
-// Default values of omitted keys. [Write] omits keys with these values.
+// Default values of omitted keys. [JSON] omits keys with these values.
 const (
 	DefaultWeight       int64 = 1
 	DefaultPresent            = true
@@ -78,7 +78,7 @@ func (f *File) Remarks() Problems { return f.remarks }
 // rejected. An import refuses such a file, while an audit or a preview goes on. It returns at most MaxProblems.
 func (f *File) Contradictions() Problems { return f.contradictions }
 
-// MarshalJSON encodes f as a JSON minutes file. Unlike Write, it includes default values. The required lists are
+// MarshalJSON encodes f as a JSON minutes file. Unlike JSON, it includes default values. The required lists are
 // written even if they are empty.
 func (f File) MarshalJSON() ([]byte, error) {
 	type plain File

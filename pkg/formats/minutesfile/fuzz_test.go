@@ -17,8 +17,8 @@ func FuzzParse(f *testing.F) {
 	good := readTestdata(f, "every-key.yaml")
 	file := parse(f, "every-key.yaml", good)
 	f.Add(good)
-	f.Add(encode(f, file, "yaml"))
-	f.Add(encode(f, file, "json"))
+	f.Add(encode(file, "yaml"))
+	f.Add(encode(file, "json"))
 
 	for _, c := range refusals {
 		f.Add([]byte(mutate(f, c.old, c.new)))
@@ -51,21 +51,17 @@ func FuzzParse(f *testing.F) {
 		}
 
 		for _, format := range []string{"yaml", "json"} {
-			var text, second bytes.Buffer
-			if err := minutesfile.Write(&text, file, format); err != nil {
-				t.Fatal(err)
-			}
-
-			again, err := minutesfile.Parse(format, text.Bytes())
+			text := encode(file, format)
+			again, err := minutesfile.Parse(format, text)
 			if err != nil {
-				t.Fatalf("Parse after Write as %s: %v\n%s", format, err, text.Bytes())
+				t.Fatalf("Parse after Write as %s: %v\n%s", format, err, text)
 			}
 
 			if diff := cmp.Diff(file, again, sameFile); diff != "" {
 				t.Fatalf("file after a round trip as %s (-want +got):\n%s", format, diff)
 			}
-			if err := minutesfile.Write(&second, again, format); err != nil || !bytes.Equal(text.Bytes(), second.Bytes()) {
-				t.Fatalf("second Write as %s differs from the first (error %v)", format, err)
+			if !bytes.Equal(text, encode(again, format)) {
+				t.Fatalf("second Write as %s differs from the first", format)
 			}
 		}
 	})
@@ -74,7 +70,7 @@ func FuzzParse(f *testing.F) {
 func BenchmarkParseConference(b *testing.B) {
 	asJSON := readTestdata(b, "conference-2021-09-27.json")
 	file := parse(b, "conference", asJSON)
-	asYAML := encode(b, file, "yaml")
+	asYAML := encode(file, "yaml")
 	for name, data := range map[string][]byte{"json": asJSON, "yaml": asYAML} {
 		b.Run(name, func(b *testing.B) {
 			b.SetBytes(int64(len(data)))
@@ -89,10 +85,7 @@ func BenchmarkParseConference(b *testing.B) {
 
 	b.Run("write", func(b *testing.B) {
 		for b.Loop() {
-			var output bytes.Buffer
-			if err := minutesfile.Write(&output, file, "yaml"); err != nil {
-				b.Fatal(err)
-			}
+			minutesfile.JSON(file)
 		}
 	})
 }

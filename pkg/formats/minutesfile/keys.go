@@ -215,11 +215,6 @@ func newTextNode[W ~string](s W) *node {
 
 func newCodeNode[W ~string](code *W) *node { return &node{kind: textNode, value: string(*code)} }
 
-// newDateNode returns a node that is written without quotes in YAML.
-func newDateNode[W ~string](date W) *node {
-	return &node{kind: textNode, value: string(date), unquoted: true}
-}
-
 func idField[T any](key string, fieldAddr func(*T) *string) fieldCodec[T] {
 	return valueField(key, "", fieldAddr, readID, newTextNode)
 }
@@ -240,14 +235,6 @@ func enumField[T any, W ~string](key string, values []W, defaultValue W, fieldAd
 	f := valueField(key, defaultValue, fieldAddr, read, newTextNode)
 	f.enumValues = allowed
 	return f
-}
-
-func toStrings[W ~string](values []W) []string {
-	texts := make([]string, len(values))
-	for i, value := range values {
-		texts[i] = string(value)
-	}
-	return texts
 }
 
 func (r *reader) readEnum(n *node, allowed []string) string {

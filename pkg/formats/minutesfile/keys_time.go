@@ -31,7 +31,7 @@ func dateTimeNode(t time.Time) *node {
 	if t.IsZero() {
 		return nil
 	}
-	return newDateNode(formatDateTime(t))
+	return newTextNode(formatDateTime(t))
 }
 
 func dateTimeField[T any](key string, fieldAddr func(*T) *time.Time) fieldCodec[T] {
@@ -69,7 +69,7 @@ func dayOrTimeField[T any](key string, fieldAddr func(*T) (timestamp *time.Time,
 		write: func(from *T) *node {
 			timestamp, wholeDay := fieldAddr(from)
 			if *wholeDay && !timestamp.IsZero() {
-				return newDateNode(formatDay(*timestamp))
+				return newTextNode(formatDay(*timestamp))
 			}
 			return dateTimeNode(*timestamp)
 		},
@@ -121,7 +121,7 @@ func sessionDay(n *node) string {
 
 func deadlineField[T any](key string, fieldAddr func(*T) *Deadline) fieldCodec[T] {
 	return valueField(key, Deadline{}, fieldAddr, readDeadline, func(d Deadline) *node {
-		return newDateNode(d.String())
+		return newTextNode(d.String())
 	})
 }
 

@@ -36,9 +36,7 @@ type node struct {
 	// cutAtComment is true if an unquoted YAML value is followed by a "#", as in "Room #3". YAML reads the rest of the
 	// line as a comment, although the author may have meant it as text.
 	cutAtComment bool
-	// unquoted is true for a text that is written without quotes in YAML.
-	unquoted bool
-	// inline is true for an object or a list that is written on one line in YAML.
+	// inline is true for an object or a list that is written on one line.
 	inline bool
 }
 
@@ -192,7 +190,7 @@ func followPath(n *node, path string) (child *node, rest string) {
 func (f *File) DecisionPath(itemIndex, decisionIndex int) string {
 	path := itemPath(itemIndex)
 	usesSingularKey := f.root.get("items").entry(itemIndex).get("decision") != nil
-	if f.root == nil { // f was not parsed, so use the form that Write would choose
+	if f.root == nil { // f was not parsed, so use the form that JSON would choose
 		usesSingularKey = itemIndex < len(f.Items) && len(f.Items[itemIndex].Decisions) == 1
 	}
 	if usesSingularKey {

@@ -66,13 +66,11 @@ func publicFiles(t testing.TB) map[string][]byte {
 	return files
 }
 
-func encode(t testing.TB, f *minutesfile.File, format string) []byte {
-	t.Helper()
-	var b bytes.Buffer
-	if err := minutesfile.Write(&b, f, format); err != nil {
-		t.Fatal(err)
+func encode(f *minutesfile.File, format string) []byte {
+	if format == "yaml" {
+		return minutesfile.YAML(f)
 	}
-	return b.Bytes()
+	return minutesfile.JSON(f)
 }
 
 func TestParse_PublicFilesRoundTrip(t *testing.T) {
@@ -81,12 +79,12 @@ func TestParse_PublicFilesRoundTrip(t *testing.T) {
 	for name, data := range publicFiles(t) {
 		f := parse(t, name, data)
 		for _, format := range []string{"yaml", "json"} {
-			text := encode(t, f, format)
+			text := encode(f, format)
 			again := parse(t, name+" as "+format, text)
 			if diff := cmp.Diff(f, again, sameFile); diff != "" {
 				t.Errorf("%s after a round trip as %s (-want +got):\n%s", name, format, diff)
 			}
-			if !bytes.Equal(text, encode(t, again, format)) {
+			if !bytes.Equal(text, encode(again, format)) {
 				t.Errorf("second Write of %s as %s differs from the first", name, format)
 			}
 		}
@@ -105,7 +103,7 @@ func TestParse_YAMLAndJSONAreEquivalent(t *testing.T) {
 	if diff := cmp.Diff(yaml, fromJSON, sameFile); diff != "" {
 		t.Errorf("file after json.Marshal and Parse (-want +got):\n%s", diff)
 	}
-	if !bytes.Equal(encode(t, yaml, "yaml"), encode(t, fromJSON, "yaml")) {
+	if !bytes.Equal(encode(yaml, "yaml"), encode(fromJSON, "yaml")) {
 		t.Error("Write differs between the file read from YAML and the one read from JSON")
 	}
 }
@@ -154,7 +152,7 @@ items:
 	}
 
 	for _, key := range []string{"weight", "present", "secret", "ratification", "base", "tie", "threshold"} {
-		if strings.Contains(string(encode(t, f, "yaml")), key+":") {
+		if strings.Contains(string(encode(f, "yaml")), key+":") {
 			t.Errorf("Write has the key %s, want its default omitted", key)
 		}
 	}
@@ -183,7 +181,7 @@ func TestWordsOfYAML11StayText(t *testing.T) {
 		if got := f.Items[0].Title; got != plain {
 			t.Errorf("title = %q, want %q", got, plain)
 		}
-		again := parse(t, plain, encode(t, f, "yaml"))
+		again := parse(t, plain, encode(f, "yaml"))
 		if again.Items[0].Title != plain {
 			t.Errorf("title after a round trip = %q, want %q", again.Items[0].Title, plain)
 		}
@@ -208,7 +206,7 @@ func TestParse_IDsAreAlwaysText(t *testing.T) {
 		}
 	}
 
-	if f := parse(t, "number in JSON", bytes.Replace(encode(t, f, "json"), []byte(`"id": "csm-orari"`), []byte(`"id": 7`), 1)); f.Initiative.ID != "7" {
+	if f := parse(t, "number in JSON", bytes.Replace(encode(f, "json"), []byte(`"id": "csm-orari"`), []byte(`"id": 7`), 1)); f.Initiative.ID != "7" {
 		t.Errorf("id from a JSON number = %q, want 7", f.Initiative.ID)
 	}
 }
@@ -287,7 +285,7 @@ func TestPlace_FindsPaths(t *testing.T) {
 func TestPlacesInJSONCountCharacters(t *testing.T) {
 	t.Parallel()
 
-	text := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
+	text := string(encode(parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	text = strings.Replace(text, "Terzo incontro", "Però 😀 è", 1)
 	f := parse(t, "every-key.json", []byte(text))
 	for path, marker := range map[string]string{
@@ -331,7 +329,7 @@ func TestParse_AcceptsByteOrderMarkAndLineEndings(t *testing.T) {
 		"mark":     append([]byte("\xef\xbb\xbf"), readTestdata(t, "every-key.yaml")...),
 		"crlf":     bytes.ReplaceAll(readTestdata(t, "every-key.yaml"), []byte("\n"), []byte("\r\n")),
 		"marks":    append([]byte("---\n"), append(readTestdata(t, "every-key.yaml"), []byte("...\n")...)...),
-		"one line": bytes.ReplaceAll(encode(t, plain, "json"), []byte("\n"), nil),
+		"one line": bytes.ReplaceAll(encode(plain, "json"), []byte("\n"), nil),
 	} {
 		if diff := cmp.Diff(plain, parse(t, name, data), sameFile); diff != "" {
 			t.Errorf("file with %s (-want +got):\n%s", name, diff)
@@ -341,7 +339,7 @@ func TestParse_AcceptsByteOrderMarkAndLineEndings(t *testing.T) {
 
 func TestEscapesOfJSONAreRead(t *testing.T) {
 	t.Parallel()
-	good := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
+	good := string(encode(parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	text := strings.Replace(good, `"Scelta del logo"`, `"a\n\t\r \"b\" \\ \/ \u00e8 \ud83d\ude00 \u2028"`, 1)
 	if got, want := parse(t, "escapes", []byte(text)).Items[1].Title, "a\n\t\r \"b\" \\ / è 😀 \u2028"; got != want {
 		t.Errorf("the title reads as %q, want %q", got, want)

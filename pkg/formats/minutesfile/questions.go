@@ -2,7 +2,6 @@ package minutesfile
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -34,7 +33,6 @@ const (
 // event log. It contains names or titles, so it must not be logged.
 type Question struct {
 	Kind QuestionKind
-	Path string
 	ID   string
 	// Was is the value in the event log, and Is is the conflicting value in the file. Each is a person's name, or the
 	// date and title of a meeting.
@@ -54,21 +52,16 @@ type Answers struct {
 // the old value (Was) and the new value (Is). Prompts that are already confirmed in answers are omitted.
 func Questions(f *File, recorded *Recorded, answers Answers) []Question {
 	var questions []Question
-	for i, participant := range f.Participants {
+	for _, participant := range f.Participants {
 		member, isMember := recorded.Members[participant.ID]
 		nameDiffers := isMember && !sameName(member.Name, participant.Name)
 		if nameDiffers && !slices.Contains(answers.SamePerson, participant.ID) {
-			path := "participants[" + strconv.Itoa(i) + "]"
-			questions = append(questions, Question{
-				Kind: OtherPerson, Path: path, ID: participant.ID, Was: member.Name, Is: participant.Name,
-			})
+			questions = append(questions, Question{Kind: OtherPerson, ID: participant.ID, Was: member.Name, Is: participant.Name})
 		}
 	}
 
 	if session := recorded.Session; session != nil && !answers.Replace && !sameMeeting(f, session) {
-		questions = append(questions, Question{
-			Kind: OtherMeeting, Path: "session", ID: f.Session.ID, Was: dayAndTitle(session), Is: dayAndTitle(f),
-		})
+		questions = append(questions, Question{Kind: OtherMeeting, ID: f.Session.ID, Was: dayAndTitle(session), Is: dayAndTitle(f)})
 	}
 
 	return questions

@@ -71,7 +71,7 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		baseline.Department = &Department{
 			ID: r.WorkspaceID, Name: decrypt(r.Workspace.Name), Region: r.Workspace.Region,
 		}
-		baseline.regionHistory = r.Workspace.Places
+		baseline.RegionHistory = r.Workspace.Places
 	}
 
 	if r.Initiative == nil || !r.Initiative.Opened {
@@ -99,8 +99,8 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		const forImportDiff = true
 		omitNothing := func(string, string) bool { return false } // a comparison needs all names and texts
 		baseline.Session = r.buildFile(decrypt, forImportDiff, omitNothing)
-		baseline.formerGroups, baseline.appliedCharters = r.formerGroups(decrypt), r.appliedCharters(shortIDs, decrypt)
-		baseline.outdatedNames = r.outdatedNames(decrypt)
+		baseline.FormerGroups, baseline.AppliedCharters = r.formerGroups(decrypt), r.appliedCharters(shortIDs, decrypt)
+		baseline.OutdatedNames = r.outdatedNames(decrypt)
 		baseline.Notes, baseline.MarkedNotes = r.paragraphs(decrypt)
 		baseline.Acts = r.actOrigins(shortIDs, baseline.Session.sessionEnd())
 		for _, seat := range r.extraAttendanceEntries(forImportDiff) {
@@ -114,7 +114,7 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 			Documents: exportDocuments(item.State, shortIDs, decrypt),
 		}
 		for _, earlier := range replacedDescriptions(item, shortIDs, decrypt) {
-			appendToMap(&baseline.replacedDescriptions, localIDOf(item.ID), earlier)
+			appendToMap(&baseline.ReplacedDescriptions, localIDOf(item.ID), earlier)
 		}
 		r.markReadOnlyParts(baseline, item)
 	}

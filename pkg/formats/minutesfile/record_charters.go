@@ -45,7 +45,7 @@ func asParsed(rule *Rule) *Rule {
 
 // storedRule returns nil if the file changes the rule. One that only gained its defaults would count as replaced.
 func (r *Recorded) storedRule(d Decision) *eventv1.Rule {
-	applied, isRecorded := r.appliedCharters[d.ID]
+	applied, isRecorded := r.AppliedCharters[d.ID]
 	stored := &eventv1.Rule{}
 	if !isRecorded || !equalJSON(applied.Rule, d.Charter.Rule) || proto.Unmarshal(applied.StoredRule, stored) != nil {
 		return nil

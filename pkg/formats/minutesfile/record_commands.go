@@ -35,36 +35,36 @@ type Recorded struct {
 	// Department and Initiative are the versions in the event log. Each is nil if the log does not have it yet.
 	Department *Department
 	Initiative *Initiative
-	// outdatedNames holds the earlier names of Department that a correction does not bring back.
-	outdatedNames []string
-	// formerGroups holds the earlier descriptions of Initiative, oldest first.
-	formerGroups []formerGroup
+	// OutdatedNames holds the earlier names of Department that a correction does not bring back.
+	OutdatedNames []string
+	// FormerGroups holds the earlier descriptions of Initiative, oldest first.
+	FormerGroups []formerGroup
 	// Members are the initiative's members, by the short id that minutes files use.
 	Members map[string]Member
 	// Items holds the agenda items that the event log already has, by short id, without contributions and decisions.
 	Items map[string]Item
-	// replacedDescriptions holds the earlier descriptions of Items, oldest first.
-	replacedDescriptions map[string][]replacedDescription
+	// ReplacedDescriptions holds the earlier descriptions of Items, oldest first.
+	ReplacedDescriptions map[string][]replacedDescription `json:"Replaced"`
 	// Session holds the minutes that the event log already has for this meeting, or nil if there are none. The
 	// participants have the constituency that they had at the meeting.
-	Session *File
+	Session *File `json:"-"`
 	// Frozen holds the voters of each decision as they were when voting opened, with their constituency and employment.
 	// Its keys are Frozen[decision id][voter's short id].
 	Frozen map[string]map[string]Member
-	// appliedCharters has an entry for each decision with a rule, by its local id.
-	appliedCharters map[string]appliedCharter
+	// AppliedCharters has an entry for each decision with a rule, by its local id.
+	AppliedCharters map[string]appliedCharter
 	// StandingRules are the group's recorded default voting rules, each encoded as in a JSON minutes file.
 	StandingRules []json.RawMessage
 	// Decided lists the full ids of all the working group's decisions in the event log, finished or not. An import
 	// needs the list when it adds a default voting rule, because that rule may apply to existing decisions. Otherwise
 	// those on the meeting's items are enough, because its corrected contributions count only in them.
 	Decided []string
-	// regionHistory lists the department's regions over time; each Place is one period. It is nil if only the latest
+	// RegionHistory lists the department's regions over time; each Place is one period. It is nil if only the latest
 	// region is known.
-	regionHistory []workspace.Place
+	RegionHistory []workspace.Place `json:"Places"`
 	// NotExported lists the local ids (such as "d1") of the decisions that are not closed, or were reworded. Exports omit
 	// these decisions, so an import must not delete them when they are missing from a file.
-	NotExported []string
+	NotExported []string `json:"Unfinished"`
 	// PastErasures has the erasures in struck and replaced texts, which Session lacks.
 	PastErasures PastErasures
 	// Unsaid marks redacted texts: contributions that were withdrawn, hidden, or withheld by their author. It maps an
@@ -82,7 +82,7 @@ type Recorded struct {
 	// SecretOutcomes has the outcome that an export can state for each closed secret vote, by its id.
 	SecretOutcomes map[string]Outcome
 	// OverrulingOutcomes has the outcome that an export states in place of one that the votes contradict, by its id.
-	OverrulingOutcomes map[string]Outcome
+	OverrulingOutcomes map[string]Outcome `json:"Overruling"`
 	// Notes holds the paragraphs of the session's notes, by the short id of their item.
 	Notes map[string][]RecordedParagraph
 	// MarkedNotes holds those paragraphs with the marks that a correction keeps, by their id.
@@ -269,13 +269,13 @@ func (p *importPlan) recordDepartment() {
 	if session := p.baseline.Session; session != nil && inFile.Region == session.Department.Region {
 		inFile.Region = ""
 	}
-	if slices.Contains(p.baseline.outdatedNames, inFile.Name) {
+	if slices.Contains(p.baseline.OutdatedNames, inFile.Name) {
 		inFile.Name = ""
 	}
 
 	region := recorded.Region
-	if len(p.baseline.regionHistory) > 0 {
-		pastRegions := workspace.State{Places: p.baseline.regionHistory}
+	if len(p.baseline.RegionHistory) > 0 {
+		pastRegions := workspace.State{Places: p.baseline.RegionHistory}
 		region = pastRegions.At(p.openedAt.AsTime()).Region
 	}
 

@@ -154,7 +154,7 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause
 	fileDecision.Acts = recorded.Acts // compared by mergeActs
-	if applied, ok := p.baseline.appliedCharters[fileDecision.ID]; ok && equalJSON(applied.Charter, fileDecision.Charter) {
+	if applied, ok := p.baseline.AppliedCharters[fileDecision.ID]; ok && equalJSON(applied.Charter, fileDecision.Charter) {
 		fileDecision.Charter = recorded.Charter
 	}
 	isRedated := p.changesDay() && !slices.Contains(p.baseline.HeldHere, fileDecision.ID)

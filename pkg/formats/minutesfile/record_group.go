@@ -55,7 +55,7 @@ func (r *Recorded) isOutdated(inFile formerGroup) bool {
 		return false
 	}
 
-	for _, former := range slices.Backward(r.formerGroups) {
+	for _, former := range slices.Backward(r.FormerGroups) {
 		described := inFile
 		if r.isSameText(inFile.Title, former.Title) {
 			described.Title = former.Title

@@ -32,7 +32,7 @@ func (r *Recorded) hasOnAgenda(itemID string) bool {
 // wasReplacedElsewhere reports whether the item once had the file's description, and lost it to another meeting or to
 // an edit in Tavolo. A file can still undo its own correction, and a new meeting can rename the item back.
 func (r *Recorded) wasReplacedElsewhere(item Item) bool {
-	for _, earlier := range slices.Backward(r.replacedDescriptions[item.ID]) {
+	for _, earlier := range slices.Backward(r.ReplacedDescriptions[item.ID]) {
 		if !r.isSameText(item.Title, earlier.Title) || item.ProposedBy != earlier.ProposedBy {
 			continue
 		}

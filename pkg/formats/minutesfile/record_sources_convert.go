@@ -9,7 +9,7 @@ import (
 )
 
 func (f *File) exportSource(record SourceRecord, shortIDs map[string]string, decrypt Open) Source {
-	consultation := record.Consultation()
+	consultation := record.People
 	source := Source{
 		ID: localIDOf(decision.SourceID(consultation)), Kind: SourceQuestionnaire, Title: decrypt(record.Title),
 	}

@@ -26,9 +26,6 @@ type SourceRecord struct {
 	Result *questionnaire.State
 }
 
-// Consultation returns the id of the questionnaire or focus group, with who was asked and who answered.
-func (r SourceRecord) Consultation() *eventv1.ConsultedSource { return r.People }
-
 func (r *Record) addSources(
 	f *File, itemState ItemRecord, decisions []DecisionRecord, shortIDs map[string]string, decrypt Open,
 ) {
@@ -55,7 +52,7 @@ func (r *Record) addSources(
 	}
 
 	for _, source := range nativeSources {
-		if !containsSource(list.listedSources, source.Consultation()) && f.closedBySessionEnd(source) {
+		if !containsSource(list.listedSources, source.People) && f.closedBySessionEnd(source) {
 			list.add(source)
 		}
 	}
@@ -87,7 +84,7 @@ func (l *sourceList) add(record SourceRecord) {
 	}
 
 	l.item.Sources = append(l.item.Sources, source)
-	l.listedSources = append(l.listedSources, record.Consultation())
+	l.listedSources = append(l.listedSources, record.People)
 }
 
 func containsSource(list []*eventv1.ConsultedSource, wanted *eventv1.ConsultedSource) bool {
@@ -148,7 +145,7 @@ func sameSource(a, b *eventv1.ConsultedSource) bool {
 
 func findSource(sources []SourceRecord, wanted *eventv1.ConsultedSource) SourceRecord {
 	for _, source := range sources {
-		if sameSource(source.Consultation(), wanted) {
+		if sameSource(source.People, wanted) {
 			return source
 		}
 	}

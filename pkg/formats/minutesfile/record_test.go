@@ -1,7 +1,6 @@
 package minutesfile_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -199,17 +198,13 @@ func typicalSession(t *testing.T) *testRecord {
 
 func writeAndParse(t reporter, f *minutesfile.File) (*minutesfile.File, string) {
 	t.Helper()
-	var encoded bytes.Buffer
-	if err := minutesfile.Write(&encoded, f, "json"); err != nil {
-		t.Fatal(err)
-	}
-
-	reread, err := minutesfile.Parse("export.json", encoded.Bytes())
+	encoded := minutesfile.JSON(f)
+	reread, err := minutesfile.Parse("export.json", encoded)
 	if err != nil {
-		t.Fatalf("Parse of the export: %v\n%s", err, encoded.String())
+		t.Fatalf("Parse of the export: %v\n%s", err, encoded)
 	}
 
-	return reread, encoded.String()
+	return reread, string(encoded)
 }
 
 func idsAsPseudonyms(f *minutesfile.File) map[string]string {

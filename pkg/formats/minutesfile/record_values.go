@@ -38,7 +38,7 @@ func (p *importPlan) ruleMessage(r *Rule) *eventv1.Rule {
 		MinMembersFor: uint32(r.MinMembersFor), Chair: p.pseudonyms[r.Chair], Holder: p.pseudonyms[r.Holder],
 		MinSupport: fractionMessage(r.MinSupport), Dots: uint32(r.Dots), Most: uint32(r.Most),
 		Counting: toProto[eventv1.Counting](r.Count), Places: uint32(r.Places), ByManagement: r.ByManagement,
-		Requires: mapSlice(r.Requires, func(code Constituency) string { return string(code) }),
+		Requires: toStrings(r.Requires),
 		Veto:     translateIDs(p.pseudonyms, r.Veto), RequiresFor: translateIDs(p.pseudonyms, r.RequiresFor),
 	}
 
@@ -181,4 +181,8 @@ func mapSlice[From, To any](list []From, conversion func(From) To) (converted []
 
 func translateIDs(translations map[string]string, ids []string) []string {
 	return mapSlice(ids, func(id string) string { return translations[id] })
+}
+
+func toStrings[W ~string](words []W) []string {
+	return mapSlice(words, func(word W) string { return string(word) })
 }

@@ -169,7 +169,7 @@ func TestParse_RemovesControlCharacters(t *testing.T) {
 		}
 	}
 
-	json := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
+	json := string(encode(parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	f, err := minutesfile.Parse(
 		"JSON", []byte(strings.Replace(json, `"Scelta del logo"`, `"Scelta\u0000 del\u001b\u0086 logo"`, 1)),
 	)
@@ -191,7 +191,7 @@ var jsonRefusals = []refusal{
 
 func TestParse_ReportsJSONProblemsWithTheirPosition(t *testing.T) {
 	t.Parallel()
-	good := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
+	good := string(encode(parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	for _, c := range jsonRefusals {
 		if !strings.Contains(good, c.old) {
 			t.Fatalf("%s: the good file does not contain %s", c.name, c.old)

@@ -1,7 +1,6 @@
 package minutesfile_test
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"testing"
@@ -77,12 +76,7 @@ func TestParserAndDeciderRefuseTheSameRules(t *testing.T) {
 			}
 
 			f.Items[0].Decisions[0].Charter.Rule = &c.rule
-			var written bytes.Buffer
-			if err := minutesfile.Write(&written, f, "yaml"); err != nil {
-				t.Fatal(err)
-			}
-
-			_, err = minutesfile.Parse("m.yaml", written.Bytes())
+			_, err = minutesfile.Parse("m.yaml", minutesfile.YAML(f))
 			var problems minutesfile.Problems
 			if errors.As(err, &problems); (c.parserCode == "") != (err == nil) || err != nil && problems[0].Code != c.parserCode {
 				t.Errorf("Parse = %v, want %q", err, c.parserCode)

@@ -218,7 +218,7 @@ func TestPublicFilesSatisfyTheSchema(t *testing.T) {
 	s := parseSchema(t, minutesfile.Schema)
 	for name, data := range publicFiles(t) {
 		f := parse(t, name, data)
-		texts := [][]byte{encode(t, f, "json")}
+		texts := [][]byte{encode(f, "json")}
 
 		marshalled, err := json.Marshal(f)
 		if err != nil {
@@ -242,7 +242,7 @@ func TestSchema_RefusesInvalidFiles(t *testing.T) {
 	t.Parallel()
 
 	s := parseSchema(t, minutesfile.Schema)
-	good := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
+	good := string(encode(parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	for _, change := range [][2]string{
 		{`"closed_at"`, `"closedAt"`},
 		{`"tavolo-minutes/1"`, `"tavolo-minutes/2"`},

@@ -48,7 +48,7 @@ var standingRuleCodec = objectCodec[StandingRule]{
 }
 
 func dayField[T any](key string, fieldAddr func(*T) *Day) fieldCodec[T] {
-	return valueField(key, "", fieldAddr, readDay, newDateNode)
+	return valueField(key, "", fieldAddr, readDay, newTextNode)
 }
 
 func readDay(r *reader, n *node) Day {

@@ -3,9 +3,7 @@ package minutesfile_test
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -250,14 +248,10 @@ func TestWrite_RoundTrips(t *testing.T) {
 
 		texts := map[string][]byte{"encoding/json": asJSON}
 		for _, format := range []string{"yaml", "json"} {
-			var first, second bytes.Buffer
-			if err := errors.Join(minutesfile.Write(&first, f, format), minutesfile.Write(&second, f, format)); err != nil {
-				t.Fatal(err)
-			}
-			if !bytes.Equal(first.Bytes(), second.Bytes()) {
+			texts[format] = encode(f, format)
+			if !bytes.Equal(texts[format], encode(f, format)) {
 				t.Fatalf("second Write as %s differs from the first", format)
 			}
-			texts[format] = first.Bytes()
 		}
 
 		for format, text := range texts {
@@ -282,7 +276,7 @@ func TestWrite_RoundTrips(t *testing.T) {
 func TestWrite_YAMLMatchesTheExample(t *testing.T) {
 	t.Parallel()
 
-	text := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "yaml"))
+	text := string(encode(parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "yaml"))
 	for _, line := range []string{
 		"  - {id: u1, constituency: user, name: Prova Uno}\n",
 		"  - {id: \"12\", constituency: family}\n",
@@ -301,13 +295,6 @@ func TestWrite_YAMLMatchesTheExample(t *testing.T) {
 
 	if t.Failed() {
 		t.Log(text)
-	}
-}
-
-func TestWrite_RefusesUnknownFormats(t *testing.T) {
-	t.Parallel()
-	if err := minutesfile.Write(io.Discard, &minutesfile.File{}, "xml"); err == nil || !strings.Contains(err.Error(), "yaml or json") {
-		t.Errorf("Write as XML = %v, want an error that names the formats", err)
 	}
 }
 
@@ -367,7 +354,7 @@ initiative: {id: casa, title: Casa}
 session: {id: s, title: Assemblea, opened_at: 2020-03-05T16:00:00+01:00}
 participants: [{id: u1, constituency: user}]
 items: [{id: punto, title: Punto, contributions: [{by: u1, kind: statement, text: a}]}]`))
-	withContributions := func(count, length int) ([]byte, error) {
+	withContributions := func(count, length int) []byte {
 		contribution := file.Items[0].Contributions[0]
 		contribution.Text = strings.Repeat("a", length)
 		file.Items[0].Contributions = slices.Repeat([]minutesfile.Contribution{contribution}, count)
@@ -383,9 +370,9 @@ items: [{id: punto, title: Punto, contributions: [{by: u1, kind: statement, text
 		"just below the values": {24_900, 1, ""},
 		"just above the values": {25_000, 1, "minutes/too-many-values"},
 	} {
-		exported, err := withContributions(test.count, test.length)
-		if problem, isExceeded := minutesfile.ExceededLimit(exported); err != nil || problem.Code != test.wantCode {
-			t.Errorf("%s: problem %q, error %v; want %q", name, problem.Code, err, test.wantCode)
+		exported := withContributions(test.count, test.length)
+		if problem, isExceeded := minutesfile.ExceededLimit(exported); problem.Code != test.wantCode {
+			t.Errorf("%s: problem %q, want %q", name, problem.Code, test.wantCode)
 		} else if !isExceeded {
 			parse(t, name, exported)
 		}

@@ -32,13 +32,8 @@ func LoadMinutesFile(r *Request, session string) (*minutesfile.File, error) {
 
 // CorrectWithFile imports a changed file from LoadMinutesFile.
 func CorrectWithFile(r *Request, file *minutesfile.File, reason string) (*commandv1.Receipt, error) {
-	encoded, err := minutesfile.JSON(file)
-	if err != nil {
-		return nil, err
-	}
-
 	receipt, err := rpc.ImportMinutes.Call(rpc.WithFreshFile(r.Context()), r.API, &apiv1.ImportMinutesRequest{
-		Name: r.Say("page/minutes") + ".json", File: encoded, Because: reason, Replace: true,
+		Name: r.Say("page/minutes") + ".json", File: minutesfile.JSON(file), Because: reason, Replace: true,
 	})
 	if refusal, ok := errors.AsType[*decider.Refusal](err); ok && refusal.Code == "minutes/refused" {
 		for _, args := range []map[string]string{refusal.Args, refusal.Told} {

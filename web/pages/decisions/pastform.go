@@ -188,10 +188,7 @@ func (o *pastOutcome) checkVotes(r *site.Request) (problem string, err error) {
 
 	alone := *o.file
 	alone.Refused, alone.Items = nil, []minutesfile.Item{{ID: o.item.ID, Title: o.item.Title, Decisions: []minutesfile.Decision{d}}}
-	encoded, err := minutesfile.JSON(&alone)
-	if err != nil {
-		return "", err
-	}
+	encoded := minutesfile.JSON(&alone)
 
 	// A preview goes on after a contradiction, such as more voters than the meeting had people.
 	if parsed, err := minutesfile.Parse("corrected.json", encoded); err != nil || len(parsed.Contradictions()) > 0 {

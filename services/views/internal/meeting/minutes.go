@@ -69,11 +69,11 @@ func exportMinutes(
 		return nil, err
 	}
 
-	encoded, err := minutesfile.JSON(file)
+	encoded := minutesfile.JSON(file)
 	if problem, isExceeded := minutesfile.ExceededLimit(encoded); isExceeded { // every exported file can be imported
 		return nil, decider.Refuse("session/too-large-for-file", "size", problem.Args["size"], "limit", problem.Args["limit"])
 	}
-	return &apiv1.ExportMinutesResponse{File: encoded, Sequence: ws.Sequence()}, err
+	return &apiv1.ExportMinutesResponse{File: encoded, Sequence: ws.Sequence()}, nil
 }
 
 // getRecorded returns, as JSON, what the event log already contains about the session of an imported file, so that the
