@@ -134,10 +134,10 @@ func (s *State) recordConsents(
 		return nil, decider.Refuse("initiative/no-consent-named")
 	}
 
-	return consentEvents(s.Members[s.indexByID[c.Participant]], c.Consents, actor, at)
+	return s.consentEvents(s.Members[s.indexByID[c.Participant]], c.Consents, actor, at)
 }
 
-func consentEvents(
+func (s *State) consentEvents(
 	member Member, answers []*eventv1.ConsentStated, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
 	member.Consents = slices.Clone(member.Consents)
@@ -146,14 +146,15 @@ func consentEvents(
 		if !codePattern.MatchString(answer.Consent) || (answer.Given && answer.Unasked) {
 			return nil, decider.Refuse("initiative/consent-malformed")
 		}
-		if member.alreadyHas(answer, by) {
+
+		if !member.alreadyHas(answer, by) {
+			if err := member.checkMayAnswer(answer, by); err != nil {
+				return nil, err
+			}
+			member.setConsent(answer, Source{Kind: by})
+		} else if !s.isNewRefusalOfMergedSeat(member.Participant, answer) {
 			continue
 		}
-		if err := member.checkMayAnswer(answer, by); err != nil {
-			return nil, err
-		}
-
-		member.setConsent(answer, Source{Kind: by})
 		events = append(events, eventv1.NewEvent(at, &eventv1.ConsentStated{
 			Participant: member.Participant, Consent: answer.Consent, Version: answer.Version,
 			Given: answer.Given, Unasked: answer.Unasked,

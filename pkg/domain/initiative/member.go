@@ -36,8 +36,7 @@ type Member struct {
 	// Consents holds the member's latest answer to each privacy consent, in the order in which they were first
 	// recorded.
 	Consents []Consent
-	// consentsBeforeMerge are those from when no other seat was merged into this one. States share the slice.
-	consentsBeforeMerge []Consent
+	merged   mergedAnswers
 	// HeardRoomQuestion is true once the member was in the room when it was asked about the minutes.
 	HeardRoomQuestion bool
 	// Guest is true for a visitor, who has a name and consents like a member, and nothing else. See guest.go.
@@ -140,7 +139,7 @@ func (s *State) enrol(
 		if c.ByName {
 			answers = withUnasked(answers)
 		}
-		consents, err := consentEvents(Member{Participant: enrolment.Participant}, answers, actor, at)
+		consents, err := s.consentEvents(Member{Participant: enrolment.Participant}, answers, actor, at)
 		if err != nil {
 			return nil, err
 		}

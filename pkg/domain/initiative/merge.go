@@ -100,16 +100,15 @@ func (s *State) splitParticipants(c *commandv1.SplitSeats) ([]proto.Message, err
 
 	facts := []proto.Message{&eventv1.SeatsSplit{Participant: pair.second, From: pair.first}}
 	if areMerged {
-		facts = append(facts, separatedConsents(s.mustMember(pair.second), s.mustMember(s.CanonicalID(pair.second)))...)
+		facts = append(facts, s.separatedConsents(pair.second)...)
 	}
 	return facts, nil
 }
 
 func (s *State) evolveMerged(e *eventv1.SeatsMerged, f decider.Fact) {
 	s.lastSeatChange = seatChange{seq: f.Seq, duplicate: e.Participant}
-	if first := s.mustMember(e.Into); len(s.IDsOf(e.Into)) == 1 {
-		first.consentsBeforeMerge = slices.Clone(first.Consents)
-	}
+	s.noteAnswersBeforeMerge(e.Into)
+	s.noteAnswersBeforeMerge(e.Participant)
 
 	s.editMerges(func() {
 		s.mergedInto[e.Participant] = e.Into
@@ -136,6 +135,7 @@ func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 	})
 
 	s.reassignCarriedRefusals(s.mustMember(first))
+	s.reassignCarriedRefusals(s.mustMember(e.Participant))
 }
 
 // editMerges first replaces the maps with copies, because other goroutines may be reading the previous state.

@@ -54,7 +54,6 @@ func TestSplitSeats_UndoesAMerge(t *testing.T) {
 
 func TestMergedParticipants_CountOnce(t *testing.T) {
 	t.Parallel()
-	u3 := &eventv1.ParticipantEnrolled{Participant: "u3", Ref: sealed}
 	second := &eventv1.SeatsMerged{Participant: "u3", Into: "u2"}
 
 	s := scenario(t).Given(opened, u1, u2, u3, second, mergedTwo).State()

@@ -1,7 +1,9 @@
 package initiative
 
 import (
+	"maps"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -27,23 +29,77 @@ func carriedRefusals(duplicate, first *Member) (refusals []proto.Message) {
 	return refusals
 }
 
-// separatedConsents returns the answers that follow a split. Either person may have answered during the merge, so a no
-// of that time holds for both, and a yes for neither.
-func separatedConsents(duplicate, first *Member) (answers []proto.Message) {
-	before := Member{Consents: first.consentsBeforeMerge}
-	for _, consent := range first.Consents {
-		code := consent.Code
-		switch {
-		case first.Forgotten || slices.Contains(before.Consents, consent):
-			continue
-		case consent.Given && !before.Gives(code):
-			answers = append(answers, &eventv1.ConsentStated{
-				Participant: first.Participant, Consent: code, Version: consent.Version, Unasked: !before.SaysNo(code),
-			})
-		case first.SaysNo(code) && !duplicate.SaysNo(code):
-			answers = append(answers,
-				&eventv1.ConsentStated{Participant: duplicate.Participant, Consent: code, Version: consent.Version})
+// mergedAnswers is what a split must know about the answers of a seat. States share the slices.
+type mergedAnswers struct {
+	// before has the answers that the seat had alone.
+	before []Consent
+	// refusedSince has each no that its person has given since, even if a yes has followed.
+	refusedSince []Consent
+}
+
+func (m *Member) beforeMerge() *Member { return &Member{Consents: m.merged.before} }
+
+func (m *Member) hasRefusedSinceMerge(code string) bool {
+	return slices.ContainsFunc(m.merged.refusedSince, func(c Consent) bool { return c.Code == code })
+}
+
+// noteAnswersBeforeMerge does nothing for a seat that is merged already.
+func (s *State) noteAnswersBeforeMerge(participant string) {
+	if seats := s.seatsOf(participant); len(seats) == 1 {
+		seats[0].merged = mergedAnswers{before: slices.Clone(seats[0].Consents)}
+	}
+}
+
+// isNewRefusalOfMergedSeat reports whether a no must be recorded even if it repeats the first seat's answer.
+func (s *State) isNewRefusalOfMergedSeat(participant string, answer *eventv1.ConsentStated) bool {
+	ids := s.IDsOf(participant)
+	lacksIt := func(id string) bool { return !s.mustMember(id).hasRefusedSinceMerge(answer.Consent) }
+	return len(ids) > 1 && !answer.Given && !answer.Unasked && slices.ContainsFunc(ids, lacksIt)
+}
+
+// separatedConsents returns the answers that follow when a duplicate, with the seats that were merged into it, is split
+// off. Either person may have answered during the merge, so a no of that time holds for both, and a yes for neither.
+func (s *State) separatedConsents(duplicate string) []proto.Message {
+	var staying, leaving []*Member
+	for _, seat := range s.seatsOf(duplicate) {
+		id := seat.Participant
+		for id != duplicate && s.mergedInto[id] != "" {
+			id = s.mergedInto[id]
 		}
+
+		if id == duplicate {
+			leaving = append(leaving, seat)
+		} else {
+			staying = append(staying, seat)
+		}
+	}
+
+	return slices.Concat(answersAfterSplit(staying[0], staying), answersAfterSplit(s.mustMember(duplicate), leaving))
+}
+
+// answersAfterSplit returns the answers that change for first, under which the person with these seats is shown.
+func answersAfterSplit(first *Member, seats []*Member) (answers []proto.Message) {
+	if first.Forgotten {
+		return nil
+	}
+
+	changed := map[string]*eventv1.ConsentStated{}
+	for _, consent := range first.Consents {
+		if consent.Given && !first.beforeMerge().Gives(consent.Code) {
+			changed[consent.Code] = &eventv1.ConsentStated{Consent: consent.Code, Version: consent.Version, Unasked: true}
+		}
+	}
+	for _, seat := range seats {
+		for _, consent := range slices.Concat(seat.merged.before, seat.merged.refusedSince) {
+			if !consent.Given && !consent.Unasked && !first.SaysNo(consent.Code) {
+				changed[consent.Code] = &eventv1.ConsentStated{Consent: consent.Code, Version: consent.Version}
+			}
+		}
+	}
+
+	for _, code := range slices.Sorted(maps.Keys(changed)) {
+		changed[code].Participant = first.Participant
+		answers = append(answers, changed[code])
 	}
 	return answers
 }
@@ -65,47 +121,55 @@ func (s *State) evolveConsent(answer *eventv1.ConsentStated, f decider.Fact) {
 	member, change := &s.Members[i], s.lastSeatChange
 	source := consentSource(f, answer)
 	switch {
-	case change.seq != f.Seq:
-	case change.isSplit:
-		source = member.sourceAfterSplit(answer.Consent, member.Participant == change.duplicate, source)
-	case s.canonicalIDs[change.duplicate] == answer.Participant:
+	case change.seq == f.Seq && change.isSplit:
+		source = s.sourceAfterSplit(member, answer.Consent, source.At)
+	case change.seq == f.Seq && s.canonicalIDs[change.duplicate] == answer.Participant:
 		source = s.mustMember(change.duplicate).ConsentSource(answer.Consent)
 		source.CarriedFrom = change.duplicate
+	case s.isNewRefusalOfMergedSeat(answer.Participant, answer):
+		for _, seat := range s.seatsOf(answer.Participant) {
+			refusal := Consent{Code: answer.Consent, Version: answer.Version}
+			seat.merged.refusedSince = append(slices.Clip(seat.merged.refusedSince), refusal)
+		}
+		if member.alreadyHas(answer, source.Kind) {
+			return
+		}
 	}
 	member.setConsent(answer, source)
 }
 
-// sourceAfterSplit lets a facilitator ask again, unless the member had answered herself before the merge.
-func (m *Member) sourceAfterSplit(code string, isDuplicate bool, ofSplit Source) Source {
-	before := Member{Consents: m.consentsBeforeMerge}
-	if isDuplicate {
-		before.Consents = m.Consents
+// sourceAfterSplit returns the source of a refusal that may be another person's. A facilitator can ask again, unless
+// the member had answered herself before the merge, or has herself refused under a seat that is still merged.
+func (s *State) sourceAfterSplit(first *Member, code string, at time.Time) Source {
+	for _, seat := range s.seatsOf(first.Participant) {
+		switch source := seat.beforeMerge().ConsentSource(code); {
+		case source.Kind != OwnAnswer:
+			continue
+		case seat == first:
+			return source
+		case seat.beforeMerge().SaysNo(code):
+			source.CarriedFrom = seat.Participant
+			return source
+		}
 	}
-
-	if source := before.ConsentSource(code); source.Kind == OwnAnswer {
-		return source
-	}
-	return Source{Kind: EnteredAnswer, At: ofSplit.At}
+	return Source{Kind: EnteredAnswer, At: at}
 }
 
-// reassignCarriedRefusals follows a split. A refusal of the seat that has left stays, but it was another person's, so a
-// facilitator can ask again. That does not hold if a seat that is still merged has refused too.
+// reassignCarriedRefusals follows a split. The refusals that came from a seat that has left stay, with another source.
 func (s *State) reassignCarriedRefusals(first *Member) {
-	duplicates := s.IDsOf(first.Participant)[1:]
 	for i, consent := range first.Consents {
-		if from := consent.Source.CarriedFrom; from == "" || slices.Contains(duplicates, from) {
-			continue
+		if from := consent.Source.CarriedFrom; from != "" && s.CanonicalID(from) != first.Participant {
+			first.Consents[i].Source = s.sourceAfterSplit(first, consent.Code, consent.Source.At)
 		}
-
-		source := Source{Kind: EnteredAnswer, At: consent.Source.At}
-		for _, id := range duplicates {
-			if duplicate := s.mustMember(id); duplicate.SaysNo(consent.Code) && source.Kind != OwnAnswer {
-				source = duplicate.ConsentSource(consent.Code)
-				source.CarriedFrom = id
-			}
-		}
-		first.Consents[i].Source = source
 	}
+}
+
+// seatsOf returns the members with the ids of IDsOf.
+func (s *State) seatsOf(participant string) (seats []*Member) {
+	for _, id := range s.IDsOf(participant) {
+		seats = append(seats, s.mustMember(id))
+	}
+	return seats
 }
 
 // mustMember is for an id that is known to be enrolled.
