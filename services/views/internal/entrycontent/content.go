@@ -6,6 +6,7 @@ package entrycontent
 import (
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
@@ -48,14 +49,18 @@ func (o *Outcome) Fill(entry *feedv1.Entry, decrypt present.Decrypt) {
 	}
 }
 
-// Texts returns the texts of a decision that a new entry about it would show.
-func Texts(vote *decision.State) (texts []decider.Words) {
+// ShowsText reports whether an entry about the decision has a text that matches.
+func ShowsText(vote *decision.State, matches func(decider.Words) bool) bool {
 	outcome := Outcome{Vote: vote}
-	outcome.addTexts(&feedv1.Entry{}, func(text decider.Words) string {
-		texts = append(texts, text)
+	withMatches, withoutTexts := &feedv1.Entry{}, &feedv1.Entry{}
+	outcome.addTexts(withoutTexts, func(decider.Words) string { return "" })
+	outcome.addTexts(withMatches, func(text decider.Words) string {
+		if matches(text) {
+			return "match"
+		}
 		return ""
 	})
-	return texts
+	return !proto.Equal(withMatches, withoutTexts)
 }
 
 func (o *Outcome) addTexts(entry *feedv1.Entry, decrypt present.Decrypt) {

@@ -3,6 +3,7 @@ package personal
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 
 	"tavolo/pkg/domain/aggregate"
@@ -192,7 +193,7 @@ func listWordingKeys(
 	return resp, err
 }
 
-// filterByEntryTexts returns the decisions whose feed entries show a text with one of the keys.
+// filterByEntryTexts returns the decisions whose last feed entry, or whose next one, shows a text with one of the keys.
 func filterByEntryTexts(
 	ctx context.Context, ws *store.Workspace, decisionIDs []string, keyIDs [][]byte,
 ) (showing []string, err error) {
@@ -201,11 +202,17 @@ func filterByEntryTexts(
 	}
 
 	for _, id := range decisionIDs {
-		vote, err := ws.Get(ctx, aggregate.Decision, id)
-		if err != nil {
+		var lastReleased int64
+		err := sqlq.On(ctx, ws.DB).Query(`SELECT coalesce(max(entry.seq), 0) FROM entry JOIN aggregate ON aggregate.id = decision
+			WHERE aggregate.kind = ? AND key = ? AND released > 0`, aggregate.Decision, id).Scan(&lastReleased)
+		published, foldErr := ws.Fold(ctx, aggregate.Key{Kind: aggregate.Decision, ID: id}, lastReleased, nil)
+		latest, loadErr := ws.Get(ctx, aggregate.Decision, id)
+		if err := errors.Join(err, foldErr, loadErr); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(entrycontent.Texts(vote.Decision), hasKey) {
+
+		wasShown := latest.Decision.Phase != decision.Struck && entrycontent.ShowsText(published.Decision, hasKey)
+		if wasShown || entrycontent.ShowsText(latest.Decision, hasKey) {
 			showing = append(showing, id)
 		}
 	}

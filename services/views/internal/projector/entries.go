@@ -365,11 +365,8 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by 
 		}
 	}
 
-	if kind := kindToChoose(rows); kind != noEntry {
-		const choose = `UPDATE entry SET about = ?, kind = ? WHERE seq = ?`
-		if err := sqlq.On(ctx, b.tx).Exec(choose, cmp.Or(rows[0].about, latest.seq), int(kind), latest.seq); err != nil {
-			return err
-		}
+	if err := b.chooseEntries(ctx, rows); err != nil {
+		return err
 	}
 
 	// What was struck has no wording, and its meeting may never close. It only must not overtake an entry that waits.
@@ -384,6 +381,29 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by 
 		WHERE decision = ?2 AND about > 0 AND released = 0
 		AND NOT waits AND (?3 OR EXISTS (SELECT 1 FROM entry WHERE decision = ?2 AND released > 0))`,
 		int64(by.Seq), decisionRowID, latest.isClosed, by.Commit.RecordedAt.AsTime().UnixNano())
+}
+
+// chooseEntries gives an erasure at the end of rows an entry of its own, because an entry takes its time from its commit.
+func (b *batch) chooseEntries(ctx context.Context, rows []entryRow) error {
+	choose := func(row entryRow, kind feedv1.EntryKind) error {
+		const update = `UPDATE entry SET about = ?, kind = ? WHERE seq = ?`
+		return sqlq.On(ctx, b.tx).Exec(update, cmp.Or(rows[0].about, row.seq), int(kind), row.seq)
+	}
+
+	end := len(rows)
+	for end > 1 && rows[end-1].kind == textErased {
+		end--
+	}
+
+	if kind := kindToChoose(rows[:end]); kind != noEntry {
+		if err := choose(rows[end-1], kind); err != nil {
+			return err
+		}
+	}
+	if end < len(rows) {
+		return choose(rows[len(rows)-1], textErased)
+	}
+	return nil
 }
 
 // keepBackInReopenedMeeting lets a decision's unreleased entries wait if its wording does. Subscribers would otherwise
@@ -412,7 +432,7 @@ func kindToChoose(rows []entryRow) feedv1.EntryKind {
 		return noEntry
 	case first.about == 0:
 		return feedv1.EntryKind_ENTRY_KIND_RECORDED
-	case latest.kind != noEntry && latest.kind != textErased:
+	case latest.kind != noEntry:
 		return latest.kind
 	}
 
