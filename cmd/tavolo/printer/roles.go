@@ -222,7 +222,7 @@ func MatterRows(w io.Writer, format, who string, list *apiv1.ListHeadlinesRespon
 
 // Rules prints the rules that determine a role, in the order in which they are tried. The first matching rule wins.
 func Rules(w io.Writer, lang string) error {
-	sentence := func(key string, args ...string) string { return catalogue.CommandLine.Say(lang, key, args...) }
+	sentence := func(key string, args ...any) string { return catalogue.CommandLine.Say(lang, key, args...) }
 	_, _ = fmt.Fprintln(w, sentence("rules/intro", "version", role.Version))
 
 	table := terminal.NewTable(w)

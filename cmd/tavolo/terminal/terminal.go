@@ -80,11 +80,7 @@ func Count(key string, n int) string { return Sentence(key, "n", n) }
 // Sentence returns the catalogue text for key, in the terminal's language. It formats arguments and plurals in the same
 // way as the web pages.
 func Sentence(key string, args ...any) string {
-	var pairs []string
-	for _, arg := range args {
-		pairs = append(pairs, fmt.Sprint(arg))
-	}
-	return catalogue.CommandLine.Say(Language(), key, pairs...)
+	return catalogue.CommandLine.Say(Language(), key, args...)
 }
 
 // Explain returns the message for a service's coded error, in the terminal's language.

@@ -1,7 +1,6 @@
 package doc
 
 import (
-	"fmt"
 	"strings"
 
 	"tavolo/pkg/text/catalogue"
@@ -13,11 +12,7 @@ type Locale string
 // Say returns the translated text for a catalogue key. pairs contains alternating placeholder names and values. Each
 // value is a string or an integer.
 func (l Locale) Say(key string, pairs ...any) string {
-	texts := make([]string, len(pairs))
-	for i, value := range pairs {
-		texts[i] = fmt.Sprint(value)
-	}
-	return catalogue.Pages.Say(string(l), key, texts...)
+	return catalogue.Pages.Say(string(l), key, pairs...)
 }
 
 // List joins words with commas and a final "and".

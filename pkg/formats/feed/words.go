@@ -22,7 +22,7 @@ import (
 // translator is a language code, with methods that return the texts of feed entries in that language.
 type translator string
 
-func (l translator) text(key string, pairs ...string) string {
+func (l translator) text(key string, pairs ...any) string {
 	return catalogue.Feeds.Say(string(l), key, pairs...)
 }
 

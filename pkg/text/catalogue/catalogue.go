@@ -25,6 +25,7 @@ package catalogue
 
 import (
 	"embed"
+	"fmt"
 	"slices"
 )
 
@@ -108,11 +109,11 @@ func (b Book) Sentence(code, lang string, args map[string]string) string {
 }
 
 // Say returns the message with the key code, translated into lang. pairs holds alternating names and values for the
-// message's placeholders.
-func (b Book) Say(lang, code string, pairs ...string) string {
+// message's placeholders. Each value is a string or an integer.
+func (b Book) Say(lang, code string, pairs ...any) string {
 	args := make(map[string]string, len(pairs)/2)
 	for i := 0; i+1 < len(pairs); i += 2 {
-		args[pairs[i]] = pairs[i+1]
+		args[fmt.Sprint(pairs[i])] = fmt.Sprint(pairs[i+1])
 	}
 
 	return b.Sentence(code, lang, args)

@@ -2,7 +2,6 @@
 package headlinetext
 
 import (
-	"fmt"
 	"strings"
 
 	"tavolo/pkg/text/catalogue"
@@ -16,11 +15,7 @@ type Writer struct {
 }
 
 func (w Writer) translate(key string, pairs ...any) string {
-	texts := make([]string, len(pairs))
-	for i, value := range pairs {
-		texts[i] = fmt.Sprint(value)
-	}
-	return catalogue.Pages.Say(w.Language, key, texts...)
+	return catalogue.Pages.Say(w.Language, key, pairs...)
 }
 
 // DescribeSample describes the data behind a department's participation statistics: the numbers of decisions, meetings

@@ -224,7 +224,7 @@ type outcome struct {
 	label decision.Label
 }
 
-func (o outcome) say(key string, pairs ...string) string {
+func (o outcome) say(key string, pairs ...any) string {
 	return catalogue.Pages.Say(o.lang, key, pairs...)
 }
 

@@ -1,7 +1,6 @@
 package outcometext
 
 import (
-	"strconv"
 	"time"
 
 	"tavolo/pkg/domain/decision"
@@ -122,9 +121,9 @@ func (o outcome) wait(now time.Time) string {
 	case sentAt == nil || n <= 0:
 		return join(WaitingSince(o.lang, o.Summary), handover)
 	case inMonths:
-		return join(o.say("page/outcome-waited-months", "n", strconv.Itoa(n), "day", o.day(sentAt)), handover)
+		return join(o.say("page/outcome-waited-months", "n", n, "day", o.day(sentAt)), handover)
 	default:
-		return join(o.say("page/outcome-waited-days", "n", strconv.Itoa(n), "day", o.day(sentAt)), handover)
+		return join(o.say("page/outcome-waited-days", "n", n, "day", o.day(sentAt)), handover)
 	}
 }
 

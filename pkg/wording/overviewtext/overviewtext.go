@@ -115,11 +115,7 @@ func (w Writer) shortened(typedText string) string {
 func (w Writer) GroupTitle(id string) string { return w.shortened(cmp.Or(w.Groups[id], id)) }
 
 func (w Writer) say(key string, pairs ...any) string {
-	texts := make([]string, len(pairs))
-	for i, value := range pairs {
-		texts[i] = fmt.Sprint(value)
-	}
-	return catalogue.Pages.Say(w.Language, key, texts...)
+	return catalogue.Pages.Say(w.Language, key, pairs...)
 }
 
 // count returns "" for zero.

@@ -3,7 +3,6 @@ package peopletext
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"tavolo/pkg/readmodel/peopletable"
@@ -23,11 +22,7 @@ type Writer struct {
 }
 
 func (w Writer) say(key string, pairs ...any) string {
-	texts := make([]string, len(pairs))
-	for i, value := range pairs {
-		texts[i] = fmt.Sprint(value)
-	}
-	return catalogue.Pages.Say(w.Language, key, texts...)
+	return catalogue.Pages.Say(w.Language, key, pairs...)
 }
 
 func (w Writer) about(code string, pairs ...any) string {

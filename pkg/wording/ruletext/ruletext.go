@@ -2,9 +2,9 @@
 package ruletext
 
 import (
+	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 
 	"tavolo/pkg/text/catalogue"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -30,7 +30,7 @@ func Threshold(lang string, threshold *eventv1.Threshold, base eventv1.Base) str
 	requirement := catalogue.Rules.Say(lang, "rule/majority")
 	switch form := threshold.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
-		return catalogue.Rules.Say(lang, "rule/at-least-votes", "n", formatUint(form.Votes))
+		return catalogue.Rules.Say(lang, "rule/at-least-votes", "n", form.Votes)
 	case *eventv1.Threshold_Fraction:
 		requirement = catalogue.Rules.Say(lang, "rule/at-least-share", "share", formatFraction(form.Fraction))
 	}
@@ -55,7 +55,7 @@ func Conditions(lang, vetoGroups, requiredSupporters string, minInFavour uint32)
 		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/requires", "who", requiredSupporters))
 	}
 	if minInFavour > 0 {
-		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/members-for", "n", formatUint(minInFavour)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/members-for", "n", minInFavour))
 	}
 
 	return sentences
@@ -69,7 +69,7 @@ func Quorum(lang string, quorum *eventv1.Quorum, groupName func(code string) str
 		countKey, shareKey = "rule/quorum-weight", "rule/quorum-weight-share"
 	}
 	if quorum.GetCount() > 0 {
-		sentences = append(sentences, catalogue.Rules.Say(lang, countKey, "n", formatUint(quorum.Count)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, countKey, "n", quorum.Count))
 	}
 	if fraction := quorum.GetFraction(); fraction != nil {
 		sentences = append(sentences, catalogue.Rules.Say(lang, shareKey, "share", formatFraction(fraction)))
@@ -84,11 +84,9 @@ func Quorum(lang string, quorum *eventv1.Quorum, groupName func(code string) str
 
 // Present returns the translated quorum sentence "at least n members of the named group must be present".
 func Present(lang, groupName string, n uint32) string {
-	return catalogue.Rules.Say(lang, "rule/quorum-of", "who", groupName, "n", formatUint(n))
+	return catalogue.Rules.Say(lang, "rule/quorum-of", "who", groupName, "n", n)
 }
 
 func formatFraction(f *eventv1.Fraction) string {
-	return formatUint(f.Numerator) + "/" + formatUint(f.Denominator)
+	return fmt.Sprintf("%d/%d", f.Numerator, f.Denominator)
 }
-
-func formatUint[N uint32 | uint64](n N) string { return strconv.FormatUint(uint64(n), 10) }

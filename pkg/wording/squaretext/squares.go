@@ -3,7 +3,6 @@
 package squaretext
 
 import (
-	"strconv"
 	"strings"
 
 	"tavolo/pkg/domain/followup"
@@ -95,7 +94,7 @@ func Roles(lang string, runs []Run) string {
 	var texts []string
 	for _, role := range ByRole(runs) {
 		texts = append(texts,
-			catalogue.Pages.Say(lang, "page/marks-count", "word", roletext.MarkWord(lang, role.Kind), "n", strconv.Itoa(int(role.N))))
+			catalogue.Pages.Say(lang, "page/marks-count", "word", roletext.MarkWord(lang, role.Kind), "n", role.N))
 	}
 	return strings.Join(texts, ", ")
 }

@@ -66,7 +66,7 @@ var newsSections = []string{answered, waitedLong, asked, decided, byOthers, refu
 // Write returns a summary. It is empty if no decision has changed; meetings alone are no news. pageLink opens the lists
 // of the recipient.
 func (n News) Write(lang, pageLink string) (Message, error) {
-	say := func(key string, pairs ...string) string { return catalogue.Feeds.Say(lang, key, pairs...) }
+	say := func(key string, pairs ...any) string { return catalogue.Feeds.Say(lang, key, pairs...) }
 
 	// A sending is worth no e-mail, because the list of waiting requests shows it in the next summary. News of an erasure
 	// would only lead readers back to the e-mail that has the text.

@@ -190,8 +190,8 @@ func formatTime(t time.Time) string { return t.In(italy.Zone).Format("15:04") }
 
 func paragraphs(texts ...string) string { return strings.Join(texts, "\n\n") + "\n\n" }
 
-func translator(language string) func(key string, pairs ...string) string {
-	return func(key string, pairs ...string) string { return catalogue.Notices.Say(language, key, pairs...) }
+func translator(language string) func(key string, pairs ...any) string {
+	return func(key string, pairs ...any) string { return catalogue.Notices.Say(language, key, pairs...) }
 }
 
 func languageOrItalian(language string) string {
