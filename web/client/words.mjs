@@ -5,8 +5,8 @@ export const languages = ["it", "en", "it-x-facile"];
 
 // Areas of the Go catalogue that a reader of the record meets; the others are about commands, files and the inside of the house.
 const areas = [
-  "account", "act", "area", "ballot_origin", "base", "bus", "catalogue", "choice", "circle_form", "constituency", "counting", "dispute_end", "electorate_rule", "followed", "gateway", "item_purpose", "kind", "method", "office", "outcome", "outcome_reason",
-  "ratification", "reply", "role", "scope", "session_kind", "stage", "standing", "telling", "tie",
+  "account", "act", "area", "base", "bus", "catalogue", "choice", "circle_form", "constituency", "dispute_end", "electorate_rule", "followed", "gateway", "item_purpose", "kind", "method", "office", "outcome", "outcome_reason",
+  "ratification", "reply", "role", "scope", "session_kind", "stage", "telling", "tie",
 ];
 const single = ["workspace/unknown", "initiative/unknown", "session/unknown", "decision/unknown", "decision/not-closed"];
 // Refusals of these areas that only a program, or whoever installs Tavolo, can meet.

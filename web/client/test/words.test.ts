@@ -87,13 +87,14 @@ test("Every code of the contract has a word in every language", () => {
   const proto = (name: string) => readFileSync(join(root, "../../proto/tavolo", name), "utf8");
   const text = ["event/v1/decision.proto", "event/v1/session.proto", "event/v1/item.proto", "event/v1/initiative.proto", "api/v1/record.proto"].map(proto).join("\n");
   const lists: Record<string, string> = {
-    ActKind: "act", Area: "area", BallotOrigin: "ballot_origin", Base: "base", Choice: "choice", Counting: "counting", Followed: "followed", CircleForm: "circle_form", ItemPurpose: "item_purpose", ContributionKind: "kind", Method: "method", Office: "office", Outcome: "outcome",
+    ActKind: "act", Area: "area", Base: "base", Choice: "choice", Followed: "followed", CircleForm: "circle_form", ItemPurpose: "item_purpose", ContributionKind: "kind", Method: "method", Office: "office", Outcome: "outcome",
     OutcomeReason: "outcome_reason", Ratification: "ratification", Reply: "reply", Role: "role", Scope: "scope", SessionKind: "session_kind", Stage: "stage",
-    Standing: "standing", Telling: "telling", Tie: "tie", DisputeEnd: "dispute_end", ElectorateRule: "electorate_rule", SessionPhase: "web", ItemPhase: "web", DecisionPhase: "web", Round: "web", WaitingKind: "web", WordsGone: "web",
+    Telling: "telling", Tie: "tie", DisputeEnd: "dispute_end", ElectorateRule: "electorate_rule", SessionPhase: "web", ItemPhase: "web", DecisionPhase: "web", Round: "web", WaitingKind: "web", WordsGone: "web",
   };
   let seen = 0;
   for (const [, name, body] of text.matchAll(/^enum (\w+) \{([^}]*)\}/gm)) {
     if (name === "TaskEnd" || name === "DocumentKind") continue; // the buttons of a task say it, each as what whoever presses it does; what sort a document is one sees
+    if (name === "BallotOrigin" || name === "Counting" || name === "Standing") continue; // only the pages name these
     if (name === "CorrectedTotals") continue; // only the server reads it
     if (name === "FollowUp") continue; // the screens show the state of the summary instead
     if (name === "LastWord" || name === "RoomAnswer" || name === "Matter") continue; // each form has its own sentences for it
