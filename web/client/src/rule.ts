@@ -5,11 +5,11 @@ import type { ElectorJson, FractionJson, ThresholdJson } from "./gen/tavolo/even
 
 const binding = ["STANDING_BINDING_VOTE", "STANDING_CONSENT", "STANDING_VETO", "STANDING_DELEGATED"];
 
-// votersOf gives who has a vote: a binding standing, and does not stay out.
-export const votersOf = (d: DecisionViewJson): ElectorJson[] => (d.electors ?? []).filter((e) => binding.includes(String(e.standing)) && !e.recused);
+// votes tells whether an elector has a vote: a binding standing, and does not stay out.
+export const votes = (e: ElectorJson): boolean => binding.includes(String(e.standing)) && !e.recused;
 
-// votersN is how many they are, also where only the count is known.
-export const votersN = (d: DecisionViewJson): number => d.turnout ? d.turnout.voters ?? 0 : votersOf(d).length;
+// votersN is how many have a vote, also where only the count is known.
+export const votersN = (d: DecisionViewJson): number => d.turnout ? d.turnout.voters ?? 0 : (d.electors ?? []).filter(votes).length;
 
 // needed is how many votes are enough if everybody votes, before anybody has: more than half, or at least a share, or at least so many.
 export function needed(threshold: ThresholdJson | undefined, base: number): number {

@@ -9,7 +9,6 @@ import { roomNews } from "../src/meeting/news";
 import { amendedBy, unanswered } from "../src/meeting/said";
 import { talkOf } from "../src/meeting/talk";
 import { since } from "../src/parts/form";
-import { voted } from "../src/screens/projector";
 
 const c = (number: number, kind: string, more: Partial<ContributionViewJson> = {}) => ({ number, kind: `CONTRIBUTION_KIND_${kind}`, ...more }) as ContributionViewJson;
 
@@ -89,12 +88,6 @@ test("Speaking time is of people and of perspectives, the longest first", () => 
   const { persons, perspectives } = talkOf({ talk: [{ who: "P", seconds: 30 }, { who: "Q", seconds: 45, contributions: 2 }, { who: "constituency:user", seconds: 30 }, { who: "constituency:family", seconds: 45 }] });
   assert.deepEqual(persons, [{ who: "Q", seconds: 45, contributions: 2 }, { who: "P", seconds: 30, contributions: 0 }]);
   assert.deepEqual(perspectives.map((l) => l.who), ["family", "user"]);
-});
-
-test("Who may vote are the binding standings, without those who stay out", () => {
-  const electors = [{ participant: "A", standing: "STANDING_BINDING_VOTE" as const }, { participant: "B", standing: "STANDING_BINDING_VOTE" as const, recused: true }, { participant: "C", standing: "STANDING_ADVICE" as never }];
-  assert.deepEqual(voted({ electors, ballots: [{ participant: "A" }] }), { n: 1, all: 1 });
-  assert.deepEqual(voted({ turnout: { voters: 300, voted: 7 } }), { n: 7, all: 300 });
 });
 
 test("Of what is typed, only what was sent goes away", () => {

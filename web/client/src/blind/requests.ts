@@ -45,8 +45,6 @@ export async function castPaper(desk: Desk, slot: string, paper: Signed, choice:
     paper: { serial: paper.serial, signature: paper.signature },
   };
   store(slot, { ...paper, unsure: true });
-  const stop = new AbortController(),
-    limit = setTimeout(() => stop.abort(), patience);
   let response: Response, body: { ballot?: string; details?: { debug?: { args?: Record<string, string> } }[] };
   try {
     response = await fetch("/v1/ballot-box", {
@@ -55,13 +53,11 @@ export async function castPaper(desk: Desk, slot: string, paper: Signed, choice:
       referrerPolicy: "no-referrer",
       headers: { "Content-Type": "application/json", "Accept-Language": "*" },
       body: JSON.stringify(ballot),
-      signal: stop.signal,
+      signal: AbortSignal.timeout(patience),
     });
     body = await response.json();
   } catch {
     throw noAnswer();
-  } finally {
-    clearTimeout(limit);
   }
   if (response.ok && body.ballot) return store(slot, { ...paper, receipt: body.ballot, unsure: false });
   const code = response.headers.get("Tavolo-Code");

@@ -11,7 +11,7 @@ import { meetingTitle } from "../notetexts";
 import { isFromCopy } from "../offline/copy";
 import { unsentEntries, write, type writeUndated } from "../offline/entries";
 import { outbox } from "../offline/outbox";
-import { Button, Field, Form, type Problems, Refused, Select, useSending } from "../parts/form";
+import { Field, Form, type Problems, Select, SendButton } from "../parts/form";
 import { isAdopted } from "../parts/outcomelabel";
 import { isOutcome, titleOf } from "../parts/summary";
 import { isMeeting } from "../record/sessionkind";
@@ -99,7 +99,6 @@ const isEmpty = (book: Book): boolean =>
   tasksOn(book.view).length === 0;
 
 function NotBegun({ book: { workspace, session } }: { book: Book }) {
-  const sending = useSending();
   const takeBack = async () => {
     await outbox().flush();
     await tell("SessionService/TakeBackOpening", { workspace, session });
@@ -109,10 +108,7 @@ function NotBegun({ book: { workspace, session } }: { book: Book }) {
   return (
     <div class="over-panel">
       <p>{t("web/closing-empty")}</p>
-      <Button look="plain" busy={sending.busy} onClick={() => void sending.send(takeBack)}>
-        {t("web/not-begun")}
-      </Button>
-      <Refused sending={sending} />
+      <SendButton send={takeBack}>{t("web/not-begun")}</SendButton>
     </div>
   );
 }

@@ -13,7 +13,7 @@ import { Button, Form, Select } from "../parts/form";
 import { kept } from "../parts/kept";
 import { Loaded } from "../parts/loaded";
 import { Many } from "../parts/many";
-import { called, named, toChoose } from "../parts/people";
+import { named, someone } from "../parts/people";
 import { Settle } from "../parts/settle";
 import { type Key, t } from "../words";
 
@@ -155,7 +155,7 @@ export function GiveToAnyone({ here, item, done }: Of & { done: () => void }) {
         label={t("web/room-give-other")}
         value={participant}
         set={choose}
-        options={[{ value: "", label: t("web/room-choose") }, ...toChoose(present, called)]}
+        options={someone(present, "web/room-choose")}
       />
     </Form>
   );

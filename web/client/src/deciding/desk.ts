@@ -5,6 +5,7 @@ import { may, seat } from "../me";
 import { type People, named, people } from "../parts/people";
 import { hasAgreements } from "../parts/summary";
 import { initiativeOf, sessionOf } from "../route";
+import { votes } from "../rule";
 import { t } from "../words";
 
 export interface Desk {
@@ -67,10 +68,7 @@ export const of = (desk: Desk) => ({ workspace: desk.workspace, decision: desk.i
 // roundOf states the consent round that the person here has read, so that a ballot sent later is no answer to a changed text.
 export const roundOf = ({ d }: Desk) => (d.consentRound ? { consentRound: d.consentRound } : {});
 
-const binding = ["STANDING_BINDING_VOTE", "STANDING_CONSENT", "STANDING_VETO", "STANDING_DELEGATED"];
-
-// votes tells whether an elector has a vote: a binding standing, and does not stay out.
-export const votes = (e: ElectorJson): boolean => binding.includes(String(e.standing)) && !e.recused;
+export { votes };
 
 // knowsVotersSides is false if a voter shows no side, and so may be a service user.
 export const knowsVotersSides = (electors: ElectorJson[]): boolean =>

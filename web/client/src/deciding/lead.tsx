@@ -11,6 +11,7 @@ import { Act, Trouble, useDoing } from "../meeting/doing";
 import { Field, Form, useProblem } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { Heading } from "../parts/heading";
+import { LazyFold } from "../parts/lazyfold";
 import { useInPlace } from "./inplace";
 import { Loaded } from "../parts/loaded";
 import { Many, enumerate } from "../parts/many";
@@ -127,14 +128,8 @@ export function Late({ desk }: { desk: Desk }) {
 
 // Missing has, where many vote, the names of those who are awaited behind a line to open.
 export function Missing({ desk }: { desk: Desk }) {
-  const [open, setOpen] = useState(false);
   if (turnoutOf(desk.d).awaited === 0) return null;
-  return (
-    <details class="fold" onToggle={(e) => setOpen(e.currentTarget.open)}>
-      <summary>{t("web/awaited-who")}</summary>
-      {open && <Listed desk={desk}>{(whole) => <Names desk={whole} />}</Listed>}
-    </details>
-  );
+  return <LazyFold title={t("web/awaited-who")}><Listed desk={desk}>{(whole) => <Names desk={whole} />}</Listed></LazyFold>;
 }
 
 function Names({ desk }: { desk: Desk }) {

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { Begin, several } from "../choosing/later";
 import { runs } from "../me";
 import { Act } from "../meeting/doing";
+import { LazyFold } from "../parts/lazyfold";
 import { initiativeOf } from "../route";
 import { t } from "../words";
 import { type Desk, followsRoom, planned, votes } from "./desk";
@@ -47,6 +48,7 @@ export function Posed({ desk }: { desk: Desk }) {
     desk.takesPart &&
     !desk.seats.some((s) => s.participant === desk.mine && s.present) &&
     (line ? votes(line) : followsRoom(d.charter));
+  const rule = <Rule desk={desk} power />;
   return (
     <>
       <p>{t(d.charter?.rule || d.standingRule ? "web/posed-what" : "web/posed-no-rule")}</p>
@@ -62,18 +64,7 @@ export function Posed({ desk }: { desk: Desk }) {
           <Lead desk={desk} />
         </>
       )}
-      {d.charter?.rule && <>{desk.folded ? <Behind desk={desk} /> : <Rule desk={desk} power />}</>}
+      {d.charter?.rule && (desk.folded ? <LazyFold title={t("web/rule-of-this")}>{rule}</LazyFold> : rule)}
     </>
-  );
-}
-
-// Behind shows the charter, and what each constituency can do under it, inside a fold.
-function Behind({ desk }: { desk: Desk }) {
-  const [open, setOpen] = useState(false);
-  return (
-    <details class="fold" onToggle={(e) => setOpen(e.currentTarget.open)}>
-      <summary>{t("web/rule-of-this")}</summary>
-      {open && <Rule desk={desk} power />}
-    </details>
   );
 }

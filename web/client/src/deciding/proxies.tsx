@@ -6,7 +6,7 @@ import type { ProxyJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { announce } from "../parts/announce";
 import { Check, Form, Select } from "../parts/form";
-import { called, named, toChoose } from "../parts/people";
+import { named, someone } from "../parts/people";
 import { t } from "../words";
 import { type Desk, of, planned, recorderOf } from "./desk";
 
@@ -74,7 +74,7 @@ export function Give({ desk }: { desk: Desk }) {
         label={t("web/proxy-give-who")}
         value={to}
         set={setTo}
-        options={[{ value: "", label: t("web/room-choose") }, ...toChoose(there, called)]}
+        options={someone(there, "web/room-choose")}
       />
       <Check id="proxy-instructed" label={t("web/proxy-give-told")} value={instructed} set={setInstructed} />
     </Form>

@@ -1,6 +1,6 @@
 // The current state of a decision, and what the person here can do about it.
-import { useState } from "preact/hooks";
 import { closes } from "../parts/closes";
+import { LazyFold } from "../parts/lazyfold";
 import { Loaded } from "../parts/loaded";
 import { isOutcome } from "../parts/summary";
 import { t, withWords } from "../words";
@@ -60,6 +60,7 @@ function Open({ desk, page }: { desk: Desk; page: boolean }) {
   const waiting = boxed(d) || onSlips(d) ? [] : awaited(d.electors ?? [], ballotsOf(d)),
     n = turnoutOf(d),
     leads = desk.facilitates && !page; // in the room the facilitator's own ballot comes last
+  const frozen = <p class="note d-block">{t("web/frozen")}</p>;
   return (
     <>
       <Rounds desk={desk} />
@@ -73,21 +74,16 @@ function Open({ desk, page }: { desk: Desk; page: boolean }) {
         <p class="note d-block">{t("web/awaited", { who: missing(waiting, desk.all) })}</p>
       )}
       <Objections desk={desk} />
-      {page ? <p class="note d-block">{t("web/frozen")}</p> : <RuleBehind desk={desk} />}
+      {page ? (
+        frozen
+      ) : (
+        <LazyFold title={t("web/rule-of-this")}>
+          {frozen}
+          <Rule desk={desk} />
+        </LazyFold>
+      )}
       {desk.facilitates && <Lead desk={desk} />}
       {leads && <Voting desk={desk} />}
     </>
-  );
-}
-
-// RuleBehind shows the charter inside a fold.
-function RuleBehind({ desk }: { desk: Desk }) {
-  const [open, setOpen] = useState(false);
-  return (
-    <details class="fold" onToggle={(e) => setOpen(e.currentTarget.open)}>
-      <summary>{t("web/rule-of-this")}</summary>
-      <p class="note d-block">{t("web/frozen")}</p>
-      {open && <Rule desk={desk} />}
-    </details>
   );
 }

@@ -10,7 +10,7 @@ import { useDraft } from "../meeting/draft";
 import { Check, Choice, Field, Form, type Problems, Select } from "../parts/form";
 import { Heading } from "../parts/heading";
 import { Loaded } from "../parts/loaded";
-import { people } from "../parts/people";
+import { people, someone } from "../parts/people";
 import { runs, seat } from "../me";
 import { initiativeOf } from "../route";
 import { type Claim, matterProblems } from "../sheets/matter";
@@ -23,7 +23,6 @@ import { SecondCallPlan } from "./secondcallplan";
 import { type Begun, continuing, type Lack, type Plan, advises, asksOtherBody, expectsAnswer, canBeSecret, choices, charterOf, claimOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
 import { PowerPanel } from "./power";
 import { SecretWay } from "./secretway";
-import { someone } from "./someone";
 import { ruleNames, ruleWhats } from "./rulenames";
 import { rollOf, withShownSides } from "./totals";
 

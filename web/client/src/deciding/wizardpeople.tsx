@@ -2,7 +2,7 @@
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Choice, Field, Select } from "../parts/form";
 import { Many } from "../parts/many";
-import { type People as Names, called, named, toChoose } from "../parts/people";
+import { type People as Names, called, named, someone } from "../parts/people";
 import { type Key, t } from "../words";
 import { type Chair, type Part, type Plan, partOf } from "./plan";
 
@@ -32,7 +32,7 @@ export function People({ plan, set, roll, all, mine }: PeopleProps) {
           <summary>{t("web/proxies")}</summary>
           <p>{t("web/proxies-what")}</p>
           {gives.map((p) => <Proxy key={p.participant} plan={plan} p={p} there={there.filter((o) => o.participant !== mine)} all={all} change={change} />)}
-          <Select id="proxy-add" label={t("web/proxy-add")} value="" set={(who) => { if (who) change(who, { proxy: "" }); }} options={[{ value: "", label: t("web/proxy-add-none") }, ...toChoose(away.filter((p) => !gives.includes(p)), called)]} />
+          <Select id="proxy-add" label={t("web/proxy-add")} value="" set={(who) => { if (who) change(who, { proxy: "" }); }} options={someone(away.filter((p) => !gives.includes(p)), "web/proxy-add-none")} />
         </details>
       )}
       <details class="fold">
@@ -68,7 +68,7 @@ function Proxy({ plan, p, there, all, change }: OneProps & { there: ParticipantV
   return (
     <fieldset class="roll">
       <legend>{named(all, who)}</legend>
-      <Select id={`proxy-${who}`} label={t("web/proxy-to")} value={chair.proxy ?? ""} set={(proxy) => change(who, { proxy })} options={[{ value: "", label: t("web/nobody") }, ...toChoose(there, called)]} />
+      <Select id={`proxy-${who}`} label={t("web/proxy-to")} value={chair.proxy ?? ""} set={(proxy) => change(who, { proxy })} options={someone(there, "web/nobody")} />
       {chair.proxy && <Check id={`instructed-${who}`} label={t("web/proxy-told")} value={chair.instructed ?? false} set={(instructed) => change(who, { instructed })} />}
     </fieldset>
   );

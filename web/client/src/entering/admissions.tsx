@@ -3,7 +3,7 @@ import { ask } from "../api";
 import type { AdmissionJson, DeviceJson } from "../gen/tavolo/api/v1/account_pb";
 import { me, signedIn } from "../me";
 import { announce } from "../parts/announce";
-import { Button, Notice, Refused, useSending } from "../parts/form";
+import { Button, Notice, Refused, SendButton, useSending } from "../parts/form";
 import { A } from "../parts/screen";
 import { leadingRights } from "../rights";
 import { address, go, route } from "../route";
@@ -52,20 +52,15 @@ function PrintedCard() {
 const dismiss = ({ id = "" }: AdmissionJson) => ask("AccountService/DismissAdmission", { admission: id });
 
 function Admission({ admission }: { admission: AdmissionJson }) {
-  const sending = useSending();
-  const done = () =>
-    void sending.send(async () => {
-      me.value = await dismiss(admission);
-    });
+  const done = async () => {
+    me.value = await dismiss(admission);
+  };
   return (
     <Notice>
       <p>
         {whoAdmitted(admission)} <A href={devicesPage()}>{t("web/device-admitted-check")}</A>
       </p>
-      <Button look="plain" busy={sending.busy} onClick={done}>
-        {t("web/merged-read")}
-      </Button>
-      <Refused sending={sending} />
+      <SendButton send={done}>{t("web/merged-read")}</SendButton>
     </Notice>
   );
 }

@@ -4,7 +4,7 @@ import { ask, useAsked } from "../api";
 import type { ListArrivalsResponseJson, SeatClaimJson } from "../gen/tavolo/api/v1/arrival_pb";
 import { announce } from "../parts/announce";
 import { Button, Refused, Select, useSending } from "../parts/form";
-import { type People, called, named, people, toChoose } from "../parts/people";
+import { type People, named, people, someone } from "../parts/people";
 import { Problem } from "../parts/screen";
 import { Settle } from "../parts/settle";
 import { own } from "../typed";
@@ -112,7 +112,7 @@ function Claim({ group, list, claim, done }: ListProps & { claim: SeatClaimJson 
           label={t("web/waits-person")}
           value={chosen}
           set={choose}
-          options={[{ value: "", label: t("web/room-choose") }, ...toChoose(list.members ?? [], called)]}
+          options={someone(list.members ?? [], "web/room-choose")}
         />
       )}
       <div class="acts">

@@ -2,18 +2,16 @@
 import { ask } from "../api";
 import { me } from "../me";
 import { announce } from "../parts/announce";
-import { Button, Notice, Refused, useSending } from "../parts/form";
+import { Notice, SendButton } from "../parts/form";
 import { dayAndTime, t } from "../words";
 
 // Leaving shows the time of the deletion and the button that stops it.
 export function Leaving() {
-  const sending = useSending(),
-    why = me.value?.forgottenBecause;
-  const stay = () =>
-    void sending.send(async () => {
-      me.value = await ask("AccountService/Stay", {});
-      announce({ key: "web/forget-stayed" });
-    });
+  const why = me.value?.forgottenBecause;
+  const stay = async () => {
+    me.value = await ask("AccountService/Stay", {});
+    announce({ key: "web/forget-stayed" });
+  };
   return (
     <Notice>
       <p>
@@ -25,10 +23,9 @@ export function Leaving() {
           {t("web/forget-why")} <span class="text">{why}</span>
         </p>
       )}
-      <Button busy={sending.busy} onClick={stay}>
+      <SendButton look="main" send={stay}>
         {t("web/forget-stay")}
-      </Button>
-      <Refused sending={sending} />
+      </SendButton>
     </Notice>
   );
 }

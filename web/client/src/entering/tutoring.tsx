@@ -5,7 +5,7 @@ import { ask, tell, useAsked } from "../api";
 import type { SignalViewJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { GetTutoringResponseJson } from "../gen/tavolo/api/v1/record_pb";
 import { Form, Select } from "../parts/form";
-import { type People, called, named, toChoose } from "../parts/people";
+import { type People, named, someone } from "../parts/people";
 import { type Key, t } from "../words";
 
 // Seat is one's own place in an initiative.
@@ -22,9 +22,7 @@ export function ChooseTutor({ id, of, all, tutor, chosen }: { id: string; of: Se
   const [choice, set] = useState(tutor), others = [...all.values()].filter((p) => p.participant !== of.participant);
   return (
     <Form action={t("web/save")} label={t("web/tutor")} send={async () => chosen((await tell("InitiativeService/ChooseTutor", { ...of, tutor: choice })).sequence ?? "0")}>
-      <Select id={`${id}-choice`} label={t("web/tutor-choose")} hint={t("web/tutor-what")} value={choice} set={set} options={[
-        { value: "", label: t("web/tutor-nobody") }, ...toChoose(others, called),
-      ]} />
+      <Select id={`${id}-choice`} label={t("web/tutor-choose")} hint={t("web/tutor-what")} value={choice} set={set} options={someone(others, "web/tutor-nobody")} />
     </Form>
   );
 }

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { Refusal, tell } from "../api";
 import { announce } from "../parts/announce";
-import { Button, Field, Form, type Problems, Refused, useSending } from "../parts/form";
+import { Field, Form, type Problems, SendButton } from "../parts/form";
 import { isOpenTask } from "../record/tasks";
 import { address, go } from "../route";
 import { day, t } from "../words";
@@ -60,7 +60,6 @@ export function End({ group }: { group: Group }) {
 }
 
 export function Reopen({ group: { workspace, initiative, view } }: { group: Group }) {
-  const sending = useSending();
   const reopen = async () => {
     await tell("InitiativeService/ReopenInitiative", { workspace, initiative });
     announce({ key: "web/reopen-group-done" });
@@ -69,10 +68,9 @@ export function Reopen({ group: { workspace, initiative, view } }: { group: Grou
   return (
     <div class="panel">
       <p>{t("web/reopen-group-what", { day: day(view.initiative?.endedAt ?? "") })}</p>
-      <Button busy={sending.busy} onClick={() => void sending.send(reopen)}>
+      <SendButton look="main" send={reopen}>
         {t("web/reopen-group")}
-      </Button>
-      <Refused sending={sending} />
+      </SendButton>
     </div>
   );
 }

@@ -1,7 +1,7 @@
 // The page of administration, for people who evaluate, facilitate or administer: whole departments, and new ones.
-import { useState } from "preact/hooks";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { may, me } from "../me";
+import { LazyFold } from "../parts/lazyfold";
 import { Loaded } from "../parts/loaded";
 import { A, Empty, Section } from "../parts/screen";
 import { subject } from "../parts/sessions";
@@ -29,7 +29,9 @@ export function Departments({ workspaces, reload }: { workspaces: WorkspaceViewJ
       ) : (
         <Section id="departments" title={t("web/departments")}>
           {readable.map((w) => (
-            <Folded key={w.id} workspace={w} />
+            <LazyFold key={w.id} title={w.name || w.id}>
+              <Department workspace={w} />
+            </LazyFold>
           ))}
         </Section>
       )}
@@ -57,16 +59,6 @@ export function Departments({ workspaces, reload }: { workspaces: WorkspaceViewJ
 // A person who may take part in a whole department reads it as a member, without the figures by side.
 function readsEvaluation({ id = "" }: WorkspaceViewJson): boolean {
   return may("GRANT_FACILITATE", id, "") || !may("GRANT_TAKE_PART", id, "");
-}
-
-function Folded({ workspace }: { workspace: WorkspaceViewJson }) {
-  const [open, setOpen] = useState(false);
-  return (
-    <details class="fold" onToggle={(e) => setOpen(e.currentTarget.open)}>
-      <summary>{workspace.name || workspace.id}</summary>
-      {open && <Department workspace={workspace} />}
-    </details>
-  );
 }
 
 function Department({ workspace }: { workspace: WorkspaceViewJson }) {

@@ -3,7 +3,7 @@ import { ask } from "../api";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { EndedEvaluationJson } from "../gen/tavolo/api/v1/right_pb";
 import { me } from "../me";
-import { Button, Notice, Refused, useSending } from "../parts/form";
+import { Notice, SendButton } from "../parts/form";
 import { own } from "../typed";
 import { t } from "../words";
 
@@ -25,20 +25,15 @@ function Ended({
   ended: EndedEvaluationJson;
   department: string;
 }) {
-  const sending = useSending();
-  const dismiss = () =>
-    void sending.send(async () => {
-      me.value = await ask("AccountService/DismissAdmission", { admission: id });
-    });
+  const dismiss = async () => {
+    me.value = await ask("AccountService/DismissAdmission", { admission: id });
+  };
 
   const key = account === me.value?.account ? "web/evaluation-ended-own" : "web/evaluation-ended";
   return (
     <Notice>
       <p>{t(key, { name: own(name), department: own(department) })}</p>
-      <Button look="plain" busy={sending.busy} onClick={dismiss}>
-        {t("web/merged-read")}
-      </Button>
-      <Refused sending={sending} />
+      <SendButton send={dismiss}>{t("web/merged-read")}</SendButton>
     </Notice>
   );
 }

@@ -15,7 +15,7 @@ import { moment } from "../parts/sessions";
 import { day, dayAndTime, label, t, time, withWords } from "../words";
 import { Agenda, prepare, prepares, since } from "./agenda";
 import { leftOver } from "./aside";
-import { Part, documents, judged, tasksOf } from "./behind";
+import { MeterPart, Part, documents, tasksOf } from "./behind";
 import { course } from "./course";
 import { BeginButton } from "./begin";
 import { Trouble, useDoing } from "./doing";
@@ -28,7 +28,6 @@ import { Presence } from "./presence";
 import { useHere } from "./usehere";
 
 const talk = () => import("./talk"),
-  meter = () => import("../deciding/rolemeter"),
   inMinutes = () => withWords(import("./inminutes"), "entering"),
   plan = () => withWords(import("../preparing/plan"), "preparing", "entering", "group"),
   unsent = () => import("../deciding/unsentrequests"),
@@ -146,7 +145,7 @@ function Begin({ here }: { here: Here }) {
 // Rest has a fold for each thing that few people need. Before the meeting, its documents are not folded, and neither is
 // the way for participants to say that they have arrived.
 function Rest({ here }: { here: Here }) {
-  const { workspace, view, prepared, closed } = here;
+  const { view, prepared, closed } = here;
   const isNear = !prepared || (Date.parse(view.session?.startsAt ?? "") <= now() && !view.session?.forgotten);
   const arrives = prepared && isNear && !here.facilitates;
   const readsDocuments = prepared && (view.documents ?? []).length > 0;
@@ -183,13 +182,7 @@ function Rest({ here }: { here: Here }) {
             <Loaded file={talk}>{(m) => <m.Talk here={here} />}</Loaded>
           </Part>
         )}
-        {judged(here) > 0 && (
-          <Part name="meter" title={t("web/meter-title")}>
-            <Loaded file={meter}>
-              {(m) => <m.RoleMeter workspace={workspace} sessionId={here.session} sequence={String(judged(here))} />}
-            </Loaded>
-          </Part>
-        )}
+        <MeterPart here={here} />
         {(view.tasks ?? []).length > 0 && (
           <Part name="tasks" title={t("web/tasks")}>
             <Loaded file={tasks}>{(m) => <m.Tasks {...tasksOf(here)} adds={false} />}</Loaded>

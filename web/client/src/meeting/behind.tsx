@@ -26,7 +26,7 @@ export const documents = () => withWords(import("./documents"), "documents");
 
 // judged is the sequence of the last event on which a role in this session depends, or 0 if nothing is decided: a
 // closed decision, or a contribution that answers another one.
-export const judged = (here: Here): number =>
+const judged = (here: Here): number =>
   Math.max(
     0,
     ...(here.view.items ?? [])
@@ -88,13 +88,7 @@ export function More({ here }: { here: Here }) {
       <Part name="speaking" title={t("web/speaking")}>
         <Loaded file={talk}>{(m) => <m.Talk here={here} />}</Loaded>
       </Part>
-      {judged(here) > 0 && (
-        <Part name="meter" title={t("web/meter-title")}>
-          <Loaded file={meter}>
-            {(m) => <m.RoleMeter workspace={here.workspace} sessionId={here.session} sequence={String(judged(here))} />}
-          </Loaded>
-        </Part>
-      )}
+      <MeterPart here={here} />
       <Part name="earlier" title={t("web/follow-ups")}>
         <Loaded file={earlier}>
           {(m) => (
@@ -131,6 +125,17 @@ export function More({ here }: { here: Here }) {
         </Part>
       )}
     </section>
+  );
+}
+
+export function MeterPart({ here }: { here: Here }) {
+  if (judged(here) === 0) return null;
+  return (
+    <Part name="meter" title={t("web/meter-title")}>
+      <Loaded file={meter}>
+        {(m) => <m.RoleMeter workspace={here.workspace} sessionId={here.session} sequence={String(judged(here))} />}
+      </Loaded>
+    </Part>
   );
 }
 

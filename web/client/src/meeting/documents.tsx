@@ -8,6 +8,7 @@ import { Button, Field, Form } from "../parts/form";
 import { named } from "../parts/people";
 import { Empty } from "../parts/screen";
 import { Fold } from "../preparing/fold";
+import { address } from "../route";
 import { own } from "../typed";
 import { uuid } from "../uuid";
 import { OwnReaders } from "../parts/ownreaders";
@@ -60,7 +61,7 @@ function Document({ here, document: d }: { here: Here; document: DocumentViewJso
     hidden = forgotten || d.gone === "WORDS_GONE_HIDDEN",
     yours = d.by ? d.by === here.mine : here.facilitates,
     what = d.title ?? "",
-    page = `${pageOf(here)}/${d.number}`;
+    page = `${address.session(here.workspace, here.session)}/documents/${d.number}`;
   return (
     <li>
       <strong class="text">{hidden ? t(forgotten ? "web/photo-forgotten" : "web/photo-hidden") : own(what)}</strong>
@@ -149,9 +150,6 @@ function Hide({ id, send, close }: { id: string; send: (why: string) => Promise<
     </Form>
   );
 }
-
-const pageOf = (here: Here): string =>
-  `/w/${encodeURIComponent(here.workspace)}/s/${encodeURIComponent(here.session).replaceAll("%3A", ":")}/documents`;
 
 function Add({ here, done }: { here: Here; done: () => void }) {
   const [title, set] = useState(""),

@@ -316,7 +316,18 @@ export function Button({ children, onClick, look = "main", submit, busy, disable
   );
 }
 
-// Notice sets something apart: to know, to be careful about, or that it went well.
+// SendButton sends one thing, and says below itself why that was refused.
+export function SendButton({ send, look = "plain", name, children }: Pick<ButtonProps, "look" | "name" | "children"> & { send: () => Promise<unknown> }) {
+  const sending = useSending();
+  return (
+    <>
+      <Button look={look} name={name} busy={sending.busy} onClick={() => void sending.send(send)}>{children}</Button>
+      <Refused sending={sending} />
+    </>
+  );
+}
+
+// Notice sets something apart: to know, or to be careful about.
 export function Notice({ look = "care", children }: { look?: "know" | "care"; children: ComponentChildren }) {
   return <div class={`notice ${look}`}>{children}</div>;
 }

@@ -3,7 +3,7 @@ import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { type People, isMember, people } from "../record/people";
 import { own } from "../typed";
 import type { Option } from "./form";
-import { t } from "../words";
+import { type Key, t } from "../words";
 
 export { type People, isMember, people };
 
@@ -26,6 +26,9 @@ export const called = (p: ParticipantViewJson): string =>
 // toChoose gives the lines of a list in which one person is chosen. They are in the order in which one looks for a name.
 export const toChoose = <T extends { participant?: string }>(list: T[], name: (one: T) => string): Option[] =>
   list.map((p) => ({ value: p.participant ?? "", label: name(p) })).sort((a, b) => a.label.localeCompare(b.label));
+
+// someone gives those lines for participants, after a first line for no one.
+export const someone = (list: ParticipantViewJson[], none: Key): Option[] => [{ value: "", label: t(none) }, ...toChoose(list, called)];
 
 // onWall is how people are called where everybody reads: whoever refuses that their name is shown goes by their alias, also on the screen of who leads.
 export const onWall = (list: ParticipantViewJson[] | undefined): ParticipantViewJson[] => (list ?? []).map((p) =>

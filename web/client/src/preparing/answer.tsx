@@ -4,7 +4,7 @@ import { tell } from "../api";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { announce } from "../parts/announce";
-import { Button, Field, Form, type Problems, Refused, useSending } from "../parts/form";
+import { Field, Form, type Problems, SendButton } from "../parts/form";
 import { t } from "../words";
 import { Fold } from "./fold";
 import type { Table } from "./table";
@@ -82,18 +82,14 @@ function Reason({ id, action, suggested = "", send, cancel }: ReasonProps) {
 
 // Add puts an item that needs no answer on the agenda.
 export function Add({ item: { id = "", title = "" }, table }: Props) {
-  const sending = useSending();
   const add = async () => {
     await addToAgenda(table, id);
     announce({ key: "web/added", with: { title } });
   };
 
   return (
-    <>
-      <Button look="plain" busy={sending.busy} name={t("web/add-of", { title })} onClick={() => void sending.send(add)}>
-        {t("web/add")}
-      </Button>
-      <Refused sending={sending} />
-    </>
+    <SendButton name={t("web/add-of", { title })} send={add}>
+      {t("web/add")}
+    </SendButton>
   );
 }

@@ -9,7 +9,7 @@ import { type Here } from "../meeting/here";
 import { Trouble, useDoing } from "../meeting/doing";
 import { more } from "../meeting/lead";
 import { announce } from "../parts/announce";
-import { Button, Field, Form, Refused, useSending } from "../parts/form";
+import { Button, Field, Form, SendButton } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { A } from "../parts/screen";
 import { dayLength } from "../record/weekday";
@@ -68,8 +68,7 @@ function Course({ here }: { here: Here }) {
 }
 
 function Simply({ does, label, what }: { does: () => Promise<unknown>; label: Key; what?: Key }) {
-  const sending = useSending();
-  return <div class="fold-in">{what && <p class="hint">{t(what)}</p>}<Button look="plain" busy={sending.busy} onClick={() => void sending.send(does)}>{t(label)}</Button><Refused sending={sending} /></div>;
+  return <div class="fold-in">{what && <p class="hint">{t(what)}</p>}<SendButton send={does}>{t(label)}</SendButton></div>;
 }
 
 function CallOff({ here, cancel }: { here: Here; cancel: () => void }) {

@@ -6,7 +6,7 @@ import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/
 import { seat } from "../me";
 import { announce } from "../parts/announce";
 import { Field, Form, Select } from "../parts/form";
-import { called, toChoose } from "../parts/people";
+import { someone } from "../parts/people";
 import { dayAndTime, t } from "../words";
 import { PlannedErasures } from "./erasures";
 import { Fold } from "./fold";
@@ -64,7 +64,7 @@ function Ask({ workspace, initiative, others, linked, close, changed }: Asking) 
         label={t("web/forget-other-who")}
         value={who}
         set={choose}
-        options={[{ value: "", label: t("web/forget-other-choose") }, ...toChoose(others, called)]}
+        options={someone(others, "web/forget-other-choose")}
       />
       <Field
         id="forget-why"

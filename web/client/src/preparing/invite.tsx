@@ -6,7 +6,7 @@ import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { type Grant, may } from "../me";
 import { announce } from "../parts/announce";
 import { copy } from "../parts/copy";
-import { Button, Choice, Form, Refused, Select, useSending } from "../parts/form";
+import { Button, Choice, Form, Refused, Select, SendButton, useSending } from "../parts/form";
 import { Empty, Loading, Problem } from "../parts/screen";
 import { type Key, dayAndTime, t } from "../words";
 import { Fold } from "./fold";
@@ -59,15 +59,10 @@ function Invite({ workspace, initiative, view, cancel, done }: Of & { cancel: ()
 // InviteHere makes an invitation to one meeting with one tap: to take part in it, until it has ended.
 // In the room of a running meeting it admits at once, so it has no link to send.
 export function InviteHere({ workspace, initiative, session, title, inRoom = false }: { workspace: string; initiative: string; session: string; title: string; inRoom?: boolean }) {
-  const [made, setMade] = useState<InvitationMadeJson | undefined>(undefined), sending = useSending();
+  const [made, setMade] = useState<InvitationMadeJson | undefined>(undefined);
   if (made) return <Poster made={made} title={title} inRoom={inRoom} close={() => setMade(undefined)} />;
   const invite = async () => setMade(await ask("AccountService/Invite", { workspace, initiative, session, inRoom, grant: "GRANT_TAKE_PART" }));
-  return (
-    <>
-      <Button look="plain" busy={sending.busy} onClick={() => void sending.send(invite)}>{t("web/room-invite")}</Button>
-      <Refused sending={sending} />
-    </>
-  );
+  return <SendButton send={invite}>{t("web/room-invite")}</SendButton>;
 }
 
 // Poster is a new invitation, on the screen and on paper.

@@ -6,7 +6,7 @@ import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ItemPurposeJson } from "../gen/tavolo/event/v1/item_pb";
 import { FieldNames, textOf } from "../marks/fields";
 import { announce } from "../parts/announce";
-import { Button, Field, Form, type Problems, Refused, Select, useSending } from "../parts/form";
+import { Button, Field, Form, type Problems, Refused, Select, SendButton, useSending } from "../parts/form";
 import { Phase } from "../parts/badges";
 import { named } from "../parts/people";
 import { titleOf } from "../parts/summary";
@@ -184,16 +184,14 @@ function LinkForm({ item, table, close }: { item: ItemViewJson; table: Table; cl
 }
 
 function Withdraw({ item, table }: { item: ItemViewJson; table: Table }) {
-  const sending = useSending();
-  const withdraw = () => void sending.send(async () => {
+  const withdraw = async () => {
     await tell("ItemService/WithdrawItem", { workspace: table.workspace, item: item.id ?? "" });
     announce({ key: "web/withdrawn", with: { title: item.title ?? "" } });
-  });
+  };
   return (
     <div>
       <OwnReaders line="web/withdraw-readers" />
-      <Button look="away" busy={sending.busy} name={t("web/withdraw-of", { title: item.title ?? "" })} onClick={withdraw}>{t("web/withdraw")}</Button>
-      <Refused sending={sending} />
+      <SendButton look="away" name={t("web/withdraw-of", { title: item.title ?? "" })} send={withdraw}>{t("web/withdraw")}</SendButton>
     </div>
   );
 }

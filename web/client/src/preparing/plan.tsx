@@ -9,7 +9,7 @@ import { BeginButton } from "../meeting/begin";
 import { Trouble, useDoing } from "../meeting/doing";
 import type { Here } from "../meeting/here";
 import { announce } from "../parts/announce";
-import { Button, Refused, useSending } from "../parts/form";
+import { SendButton } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { maxPaperNames, useNeedsPaper } from "../parts/paper";
 import { called } from "../parts/people";
@@ -104,7 +104,6 @@ function Begin({ here: { workspace, session, view, all }, look }: { here: Here; 
 // CopyInvitation also shows the message, because a browser may refuse the clipboard after a request.
 function CopyInvitation({ here: { workspace, initiative, session, view }, isNext }: { here: Here; isNext: boolean }) {
   const [link, setLink] = useState("");
-  const sending = useSending();
   const { title = "", untitled, startsAt, place, movedFrom = [] } = view.session ?? {};
   const message = (to: string) =>
     [
@@ -129,10 +128,9 @@ function CopyInvitation({ here: { workspace, initiative, session, view }, isNext
   return (
     <>
       <p>{t("web/plan-invite-what")}</p>
-      <Button look={isNext ? "main" : "plain"} busy={sending.busy} onClick={() => void sending.send(copy)}>
+      <SendButton look={isNext ? "main" : "plain"} send={copy}>
         {t("web/plan-invite-copy")}
-      </Button>
-      <Refused sending={sending} />
+      </SendButton>
       {link && (
         <textarea
           class="form-control"

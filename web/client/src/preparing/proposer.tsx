@@ -1,7 +1,7 @@
 // The field in which a note-taker says whose item she is typing.
 import { useGroup } from "../live";
 import { Select } from "../parts/form";
-import { called, isMember, people, toChoose } from "../parts/people";
+import { isMember, people, someone } from "../parts/people";
 import { t } from "../words";
 import type { Table } from "./table";
 
@@ -18,7 +18,7 @@ export function Proposer({ id, table, value, set }: Props) {
   const group = useGroup(table.workspace, table.initiative).data;
   const known = people([...table.all.values(), ...(group?.participants ?? [])]);
   const members = [...known.values()].filter((person) => isMember(person) || person.participant === value);
-  const options = [{ value: "", label: t("web/propose-proposer-unsaid") }, ...toChoose(members, called)];
+  const options = someone(members, "web/propose-proposer-unsaid");
 
   return <Select id={`${id}-proposer`} label={t("web/propose-proposer")} value={value} set={set} options={options} />;
 }

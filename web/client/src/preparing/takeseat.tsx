@@ -3,7 +3,7 @@ import { ask } from "../api";
 import { askedLater, consentsVersion } from "../entering/answer";
 import { me } from "../me";
 import { announce } from "../parts/announce";
-import { Button, Refused, useSending } from "../parts/form";
+import { SendButton } from "../parts/form";
 import { t } from "../words";
 
 // takeSeat is also part of making the first group.
@@ -18,13 +18,5 @@ export async function takeSeat(workspace: string, initiative: string): Promise<v
 }
 
 export function TakeSeat({ workspace, initiative }: { workspace: string; initiative: string }) {
-  const sending = useSending();
-  return (
-    <>
-      <Button look="plain" busy={sending.busy} onClick={() => void sending.send(() => takeSeat(workspace, initiative))}>
-        {t("web/seat-take")}
-      </Button>
-      <Refused sending={sending} />
-    </>
-  );
+  return <SendButton send={() => takeSeat(workspace, initiative)}>{t("web/seat-take")}</SendButton>;
 }

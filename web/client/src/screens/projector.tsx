@@ -4,7 +4,6 @@ import { asks, titleOf } from "../parts/summary";
 import { useEffect, useState } from "preact/hooks";
 import type { InvitationMadeJson } from "../gen/tavolo/api/v1/account_pb";
 import { onSlips, votedN } from "../deciding/box";
-import { votes } from "../deciding/desk";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { state, useRoom } from "../live";
 import { Chosen, several } from "../choosing/later";
@@ -18,6 +17,7 @@ import { named, onWall } from "../parts/people";
 import { Loading, Problem } from "../parts/screen";
 import { Shown } from "../parts/shown";
 import { address, go, initiativeOf } from "../route";
+import { votersN } from "../rule";
 import { own } from "../typed";
 import { t, withWords } from "../words";
 import "./projector.css";
@@ -94,22 +94,17 @@ function Speaking({ here }: { here: Here }) {
   );
 }
 
-// voted counts who has voted of those who may.
-export function voted(d: DecisionViewJson): { n: number; all: number } {
-  return { n: votedN(d), all: d.turnout ? d.turnout.voters ?? 0 : (d.electors ?? []).filter(votes).length };
-}
-
 const maxLargeWording = 160; // characters; a longer one in large letters would push the count off the wall
 
 function Vote({ d, here }: { d: DecisionViewJson; here: Here }) {
-  const open = isOpen(d), posed = d.phase === "DECISION_PHASE_POSED", { n, all } = voted(d);
+  const open = isOpen(d), posed = d.phase === "DECISION_PHASE_POSED";
   return (
     <section class="wall-vote">
       {open && <p class="wall-speaks">{t(onSlips(d) ? "web/wall-slips" : "web/wall-vote")}</p>}
       <h3 class={open && asks(d).length <= maxLargeWording ? "wall-item" : "text"}>{asks(d)}</h3>
       {(open || posed) && <Loaded file={terms}>{(m) => <m.WallTerms d={d} all={here.all} />}</Loaded>}
       {(open || posed) && several(d) && <ol class="wall-next wall-options">{(d.options ?? []).filter((o) => o.id !== "none").map((o) => <li key={o.id}>{own(o.title || o.id || "")}</li>)}</ol>}
-      {posed ? <p class="wall-small">{t("web/terms-changeable")}</p> : open && onSlips(d) ? <p class="wall-small">{t("web/slips-how")} {d.comparable?.[0] && t("web/slips-comparable")}</p> : open ? <p class="wall-count">{t("web/room-voted-of", { n, all })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
+      {posed ? <p class="wall-small">{t("web/terms-changeable")}</p> : open && onSlips(d) ? <p class="wall-small">{t("web/slips-how")} {d.comparable?.[0] && t("web/slips-comparable")}</p> : open ? <p class="wall-count">{t("web/room-voted-of", { n: votedN(d), all: votersN(d) })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
     </section>
   );
 }
