@@ -25,6 +25,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"tavolo/cmd/tavolo/sampledata"
 	"tavolo/pkg/bus"
 )
@@ -89,6 +91,21 @@ func onNode(
 		rows, err := measure(ctx, node, dir, rounds)
 		return rows, errors.Join(err, node.Close())
 	}
+}
+
+// withQueryServices starts the services that record commands and answer queries, and calls use with a connection as
+// operator.
+func withQueryServices(ctx context.Context, p Program, dir string, progress io.Writer, use func(*nats.Conn) error) error {
+	node, err := p.Start(ctx, dir, progress, queryServices...)
+	if err != nil {
+		return err
+	}
+
+	nc, err := node.Dial(bus.Operator)
+	if err == nil {
+		err = use(nc)
+	}
+	return errors.Join(err, node.Close())
 }
 
 // If several calls fail, inParallel returns the error with the lowest index.

@@ -13,15 +13,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/cmd/tavolo/sampledata"
-	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-
 	"tavolo/services/gateway/reply"
 )
 
@@ -96,23 +95,13 @@ func OpenDepartment(
 	return server, err
 }
 
-func (d *DepartmentServer) importHistory(ctx context.Context, p Program, dir string, progress io.Writer) (err error) {
-	node, err := p.Start(ctx, dir, progress, queryServices...)
-	if err != nil {
+func (d *DepartmentServer) importHistory(ctx context.Context, p Program, dir string, progress io.Writer) error {
+	return withQueryServices(ctx, p, dir, progress, func(nc *nats.Conn) error {
+		before := processorTime(os.Getpid())
+		err := p.RecordHistory(ctx, nc, d.history, progress)
+		d.ImportMillis = processorTime(os.Getpid()) - before
 		return err
-	}
-	defer func() { err = errors.Join(err, node.Close()) }()
-
-	nc, err := node.Dial(bus.Operator)
-	if err != nil {
-		return err
-	}
-
-	before := processorTime(os.Getpid())
-	err = p.RecordHistory(ctx, nc, d.history, progress)
-	d.ImportMillis = processorTime(os.Getpid()) - before
-
-	return err
+	})
 }
 
 func (d *DepartmentServer) prepare(ctx context.Context) error {

@@ -108,7 +108,7 @@ func subscribeToFeeds(ctx context.Context, node Node) (string, error) {
 }
 
 func (r *Meeting) holdAndCloseVote(ctx context.Context) (acknowledgedAt time.Time, err error) {
-	id, _, err := r.openVote(ctx)
+	id, err := r.openVote(ctx)
 	if err != nil {
 		return acknowledgedAt, err
 	}

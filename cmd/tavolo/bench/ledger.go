@@ -43,31 +43,27 @@ const (
 // that service users had in each. Recording its million decisions would take hours, so their rows are inserted directly
 // into the read model's tables. The second benchmark exports one year of data.
 func benchLedger(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error) {
-	folder := filepath.Join(dir, "ledger")
-	node, err := p.Start(ctx, folder, progress, queryServices...)
+	ledgerDir, yearDir := filepath.Join(dir, "ledger"), filepath.Join(dir, "year")
+	var rows, exportRows []ResultRow
+	err := withQueryServices(ctx, p, ledgerDir, progress, func(nc *nats.Conn) (err error) {
+		if err := createInitiatives(ctx, nc); err != nil {
+			return err
+		}
+		if err := insertFakeDecisions(ctx, filepath.Join(ledgerDir, "views", "bench.db")); err != nil {
+			return err
+		}
+		rows, err = measureLedger(ctx, nc, rounds)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
+	_ = os.RemoveAll(ledgerDir)
 
-	nc, err := node.Dial(bus.Operator)
-	if err == nil {
-		err = createInitiatives(ctx, nc)
-	}
-	if err == nil {
-		err = insertFakeDecisions(ctx, filepath.Join(folder, "views", "bench.db"))
-	}
-
-	var rows []ResultRow
-	if err == nil {
-		rows, err = measureLedger(ctx, nc, rounds)
-	}
-
-	if err = errors.Join(err, node.Close()); err != nil {
-		return nil, err
-	}
-
-	_ = os.RemoveAll(folder)
-	exportRows, err := benchExport(ctx, p, filepath.Join(dir, "year"), rounds, progress)
+	err = withQueryServices(ctx, p, yearDir, progress, func(nc *nats.Conn) (err error) {
+		exportRows, err = measureExport(ctx, p, nc, yearDir, rounds, progress)
+		return err
+	})
 	return append(rows, exportRows...), err
 }
 
@@ -192,21 +188,6 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]ResultRow,
 	const label = "role ledger at 1,000,000 decisions: counts of the department, p99"
 	note := "floor: a question over the bus that looks up one row; the decisions were written into the tables, not recorded"
 	return []ResultRow{compareToBaseline(label, "ms", "< 20 ms", note, baselineP99s, queryP99s)}, nil
-}
-
-func benchExport(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error) {
-	node, err := p.Start(ctx, dir, progress, queryServices...)
-	if err != nil {
-		return nil, err
-	}
-
-	nc, err := node.Dial(bus.Operator)
-	var rows []ResultRow
-	if err == nil {
-		rows, err = measureExport(ctx, p, nc, dir, rounds, progress)
-	}
-
-	return rows, errors.Join(err, node.Close())
 }
 
 // measureExport records a year of sample data, and measures how long it takes to export it as a data package. The floor

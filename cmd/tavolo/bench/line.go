@@ -106,7 +106,7 @@ func measureResultLatency(ctx context.Context, node Node, rounds int) (row Resul
 	var p99s []float64
 
 	for range rounds {
-		vote, _, err := meeting.openVote(ctx)
+		vote, err := meeting.openVote(ctx)
 		if err != nil {
 			return row, err
 		}

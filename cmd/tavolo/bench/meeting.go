@@ -132,7 +132,7 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 	}
 
 	for range size.votes {
-		id, _, err := meeting.openVote(ctx)
+		id, err := meeting.openVote(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -275,7 +275,7 @@ func (r *Meeting) closeVoting(ctx context.Context, vote string) (sequence uint64
 	return r.Record(ctx, &commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote})
 }
 
-func (r *Meeting) openVote(ctx context.Context) (id string, sequence uint64, err error) {
+func (r *Meeting) openVote(ctx context.Context) (id string, err error) {
 	r.VoteCount++
 	id = r.Session + ":d" + strconv.Itoa(r.VoteCount)
 
@@ -284,7 +284,7 @@ func (r *Meeting) openVote(ctx context.Context) (id string, sequence uint64, err
 		cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: participant, Choice: alternatingChoice(i)})
 	}
 
-	sequence, err = r.Record(ctx, append(r.openingCommands(id), cast)...)
+	_, err = r.Record(ctx, append(r.openingCommands(id), cast)...)
 
-	return id, sequence, err
+	return id, err
 }

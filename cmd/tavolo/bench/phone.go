@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -50,22 +49,19 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]R
 
 	// Invite the phone's user as an ordinary participant, because Tavolo does not compress messages to facilitators.
 	api := &VotingMeeting{Address: node.Address(), OperatorToken: token}
-	guest := &Device{}
-	initiative, _, _ := strings.Cut(meeting.Session, ":")
-	invitation, err := api.sendCommand(ctx, apipath.AccountServiceInvite, map[string]any{
-		"workspace": meeting.Workspace, "initiative": initiative,
-	})
+	secret, err := meeting.invite(ctx, api)
 	if err != nil {
 		return nil, err
 	}
 
+	guest := &Device{}
 	if err := guest.Connect(ctx, api.Address); err != nil {
 		return nil, err
 	}
 	defer guest.Disconnect()
 
 	if _, err := guest.callWithRetry(apipath.AccountServiceEnter, "", map[string]any{
-		"secret": JSONString(invitation, "secret"), "name": "Ospite", "constituency": "user", "id": NewCommandID(),
+		"secret": secret, "name": "Ospite", "constituency": "user", "id": NewCommandID(),
 	}); err != nil {
 		return nil, err
 	}

@@ -112,13 +112,13 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 }
 
 func watchMemory() (peak func() float64) {
-	tick := time.NewTicker(50 * time.Millisecond)
+	ticks := time.Tick(50 * time.Millisecond)
 	stop, result := make(chan struct{}), make(chan float64)
 	go func() {
 		highest := residentMemory(os.Getpid())
 		for {
 			select {
-			case <-tick.C:
+			case <-ticks:
 				highest = max(highest, residentMemory(os.Getpid()))
 			case <-stop:
 				result <- highest
@@ -128,7 +128,6 @@ func watchMemory() (peak func() float64) {
 	}()
 
 	return func() float64 {
-		tick.Stop()
 		close(stop)
 		return <-result
 	}

@@ -150,7 +150,7 @@ func (r *baselineWSServer) write(clients *wsClientSet, frame []byte) ([]float64,
 
 // timeVoteClose returns each viewer's delay in ms, from sending the command that closes a vote.
 func (r *Meeting) timeVoteClose(ctx context.Context, viewers *wsClientSet) ([]float64, error) {
-	id, _, err := r.openVote(ctx)
+	id, err := r.openVote(ctx)
 	if err != nil {
 		return nil, err
 	}
