@@ -145,7 +145,7 @@ func (r Restore) reportAnswers(t *terminal.Terminal, staged *filler) {
 // hasQuestionnaire reports whether the department's restored log has opened a questionnaire. It is true of an unreadable
 // log, which the first start reports.
 func (r Restore) hasQuestionnaire(id string) (isOpened bool) {
-	_, err := natsfiles.SurveyStream(r.path(logFolder(r.workspace)), func(_ string, _ uint64, encoded []byte) {
+	_, err := natsfiles.SurveyStream(r.path(datadir.StreamFolder(r.workspace)), func(_ string, _ uint64, encoded []byte) {
 		commit := &eventv1.Commit{}
 		if !isOpened && bytes.Contains(encoded, []byte(id)) && proto.Unmarshal(encoded, commit) == nil {
 			isOpened = commit.AggregateId == id && slices.ContainsFunc(commit.Events, func(event *eventv1.Event) bool {

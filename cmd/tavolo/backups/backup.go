@@ -363,7 +363,7 @@ func (b Backup) reportSuccess(t *terminal.Terminal, dataArchive, keyArchive *arc
 	addedMB := megabytes(dataArchive.store.Written + keyArchive.store.Written)
 
 	hasExternalNATS := b.NATS != ""
-	hasEventLog := hasExternalNATS || localfile.Exists(filepath.Join(b.DataDir, datadir.LogFolder, "jetstream"))
+	hasEventLog := hasExternalNATS || localfile.Exists(filepath.Join(b.DataDir, datadir.JetStreamFolder))
 	if !hasEventLog {
 		_ = t.Say("cli/backup-done-without-log", "name", name, "size", sizeMB, "added", addedMB)
 		_ = t.Say("cli/backup-log-outside")

@@ -241,7 +241,7 @@ func (c *continuity) check() (newLine bool, err error) {
 	}
 
 	logDir := filepath.Join(c.layout.DataDir, datadir.LogFolder)
-	lostLogFolder := c.layout.holdsLog() && !localfile.Exists(filepath.Join(logDir, "jetstream"))
+	lostLogFolder := c.layout.holdsLog() && !localfile.Exists(filepath.Join(c.layout.DataDir, datadir.JetStreamFolder))
 	if lostLogFolder || c.digest.firstBreak(c.own) != "" {
 		return false, decider.Refuse("backup/record-incomplete", "folder", cmp.Or(c.layout.NATS, logDir))
 	}

@@ -15,8 +15,6 @@ import (
 	"tavolo/cmd/tavolo/monitor"
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/eventlog"
-	"tavolo/pkg/storage/natsfiles"
 )
 
 // Department restores one workspace into the data folder of a single machine, and leaves the others as they are. If a
@@ -106,7 +104,7 @@ func (r *Restore) findDepartment(ctx context.Context, t *terminal.Terminal) (*so
 
 func onlyDepartment(list backupstore.List, workspace string) backupstore.List {
 	folders := []string{
-		logFolder(workspace), path.Join(datadir.FilesFolder, workspace), path.Join(datadir.AnswersFolder, workspace),
+		datadir.StreamFolder(workspace), path.Join(datadir.FilesFolder, workspace), path.Join(datadir.AnswersFolder, workspace),
 		monitor.StatusFolder,
 	}
 
@@ -115,14 +113,6 @@ func onlyDepartment(list backupstore.List, workspace string) backupstore.List {
 		return !slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(file.Path, folder+"/") })
 	})
 	return list
-}
-
-func logFolder(workspace string) string {
-	return streamFolder(natsfiles.LogAccount, eventlog.Stream(workspace))
-}
-
-func streamFolder(account, stream string) string {
-	return path.Join(datadir.LogFolder, "jetstream", account, "streams", stream)
 }
 
 func (r Restore) confirmDepartment(ctx context.Context, t *terminal.Terminal, chosen backupstore.List) error {

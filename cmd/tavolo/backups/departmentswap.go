@@ -16,7 +16,6 @@ import (
 	"tavolo/cmd/tavolo/node"
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/storage/natsfiles"
 	"tavolo/services/ballots"
 	"tavolo/services/people"
 )
@@ -24,9 +23,6 @@ import (
 // Accounts, subscriptions, published counts, checkpoints and answers without names stay as they are, except for the seats
 // that the record lacks.
 // The next start records the restore and repeats the erasures that the log has lost, and the feeds drop their lost entries.
-
-// timersStream belongs to the clerk, which rebuilds it from all logs. A timer that fired after the backup must fire again.
-const timersStream = "TIMERS"
 
 // installDepartment returns the folder with the replaced data. Every step can be repeated, and until the last one a note
 // keeps Tavolo from starting.
@@ -109,7 +105,7 @@ func (r Restore) checkDepartmentFits(staged *filler, version string) error {
 	if files := r.path(datadir.FilesFolder); hadFiles && !localfile.Exists(files) {
 		return decider.Refuse("folder/files-missing", "file", files)
 	}
-	if !localfile.Exists(r.path(datadir.LogFolder, "jetstream")) {
+	if !localfile.Exists(r.path(datadir.JetStreamFolder)) {
 		return decider.Refuse("folder/log-missing", "folder", r.path(datadir.LogFolder))
 	}
 	return nil
@@ -151,8 +147,9 @@ func (r Restore) swapFolders(stagedDir string) (aside string, err error) {
 		return "", err
 	}
 
-	log, files, views := logFolder(r.workspace), filepath.Join(datadir.FilesFolder, r.workspace), "views/"+r.workspace+".db"
-	timers := streamFolder(natsfiles.ServicesAccount, timersStream)
+	log, files := datadir.StreamFolder(r.workspace), filepath.Join(datadir.FilesFolder, r.workspace)
+	views := "views/" + r.workspace + ".db"
+	timers := datadir.TimersFolder // a timer that fired after the backup must fire again
 	for _, entry := range []string{views + "-wal", views + "-shm", views, timers, files, log} {
 		if err := moveEntry(entry, r.DataDir, aside); err != nil {
 			return "", err

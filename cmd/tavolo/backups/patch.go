@@ -77,7 +77,7 @@ func (r Restore) findPatch() (*patch, error) {
 }
 
 func (r Restore) tryPatch(p *patch, withMetadata bool) (repairs bool, err error) {
-	folder := logFolder(r.workspace)
+	folder := datadir.StreamFolder(r.workspace)
 	if err := os.MkdirAll(filepath.Join(p.dir, folder, "msgs"), 0o700); err != nil {
 		return false, err
 	}
@@ -130,7 +130,7 @@ func (r Restore) patchFile(p *patch, file backupstore.File, isMetadata bool) err
 }
 
 func (r Restore) linkIntactFiles(p *patch) error {
-	for _, folder := range []string{logFolder(r.workspace), logFolder(r.workspace) + "/msgs"} {
+	for _, folder := range []string{datadir.StreamFolder(r.workspace), datadir.StreamFolder(r.workspace) + "/msgs"} {
 		entries, err := os.ReadDir(r.path(folder))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -165,7 +165,8 @@ func (r Restore) inspectLog(dir string) (logState, error) {
 
 	signed, tree := last.Of[r.workspace], &logproof.Tree{}
 	continuesCheckpoint := false
-	stream, err := natsfiles.SurveyStream(filepath.Join(dir, logFolder(r.workspace)), func(_ string, seq uint64, commit []byte) {
+	folder := filepath.Join(dir, datadir.StreamFolder(r.workspace))
+	stream, err := natsfiles.SurveyStream(folder, func(_ string, seq uint64, commit []byte) {
 		if tree.Add(logproof.Leaf(commit)); seq == signed.Size {
 			root, err := tree.Root()
 			continuesCheckpoint = err == nil && root == signed.Root

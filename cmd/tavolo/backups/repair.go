@@ -139,7 +139,8 @@ func (r Restore) applyPatch(p *patch, aside string) error {
 	}
 
 	// A server that has met the damage lists those messages as lost in its index. It rebuilds a missing index.
-	if err := os.Remove(r.path(logFolder(r.workspace), "msgs", "index.db")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	index := r.path(datadir.StreamFolder(r.workspace), "msgs", "index.db")
+	if err := os.Remove(index); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 

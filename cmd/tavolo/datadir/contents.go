@@ -84,7 +84,7 @@ func Scan(dir string, keyStoreWasUsed func(keysDir string) (bool, error)) (c Con
 	}
 
 	c.existingParts = ExistingParts(dir)
-	_, err = os.Stat(filepath.Join(dir, "log", "jetstream"))
+	_, err = os.Stat(filepath.Join(dir, JetStreamFolder))
 	c.hasLogFolder = err == nil
 	// Without a log folder, only the key store can tell a new installation from a lost log.
 	if !c.hasLogFolder && slices.Contains(c.existingParts, KeysPart) {
@@ -183,7 +183,7 @@ func ExistingParts(dir string) (parts []string) {
 // files folder is not an error; Verify only lists it in missing.
 func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) (missing []string, err error) {
 	if !accept.LostLog {
-		if err := c.verifyLogs(filepath.Join(dir, LogFolder), manifest); err != nil {
+		if err := c.verifyLogs(dir, manifest); err != nil {
 			return nil, err
 		}
 	}
@@ -216,10 +216,10 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 
 // HasLostCommits reports whether Verify would fail without AcceptedLosses.LostLog.
 func (c Contents) HasLostCommits(dir string, manifest *Manifest) bool {
-	return c.verifyLogs(filepath.Join(dir, LogFolder), manifest) != nil
+	return c.verifyLogs(dir, manifest) != nil
 }
 
-func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
+func (c Contents) verifyLogs(dir string, manifest *Manifest) error {
 	for _, stream := range c.scannedStreams {
 		if stream.Fault == "" || stream.HasBallots() {
 			continue
@@ -232,12 +232,12 @@ func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 		return decider.Refuse("folder/log-damaged", "file", stream.Fault, "command", command)
 	}
 	if !c.hasLogFolder && c.keysWereUsed { // used keys prove that a log once existed
-		return decider.Refuse("folder/log-missing", "folder", logDir)
+		return decider.Refuse("folder/log-missing", "folder", filepath.Join(dir, LogFolder))
 	}
 
 	required := c.requiredCommits(manifest)
 	for _, ws := range slices.Sorted(maps.Keys(required)) {
-		folder := streamFolder(logDir, ws)
+		folder := filepath.Join(dir, StreamFolder(ws))
 		if c.lastSeqs[ws] < required[ws] {
 			return decider.Refuse("folder/log-shorter", "folder", folder, "workspace", ws,
 				"found", strconv.FormatUint(c.lastSeqs[ws], 10), "had", strconv.FormatUint(required[ws], 10))
@@ -267,10 +267,6 @@ func (c Contents) verifyKeysAndAccounts(dir string, accept AcceptedLosses) error
 	}
 
 	return nil
-}
-
-func streamFolder(logDir, ws string) string {
-	return filepath.Join(logDir, "jetstream", natsfiles.LogAccount, "streams", eventlog.Stream(ws))
 }
 
 func (c *Contents) checkpointDay(ws string) string {

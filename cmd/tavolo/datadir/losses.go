@@ -43,7 +43,7 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 		if tree := c.Trees[workspace]; tree != nil {
 			tree.Incomplete = true
 		}
-		index := filepath.Join(streamFolder(filepath.Join(dir, LogFolder), workspace), "msgs", "index.db")
+		index := filepath.Join(dir, StreamFolder(workspace), "msgs", "index.db")
 		viewsDB := filepath.Join(dir, "views", workspace+".db")
 		staleFiles = append(staleFiles, index, viewsDB, viewsDB+"-wal", viewsDB+"-shm")
 	}

@@ -1,5 +1,12 @@
 package datadir
 
+import (
+	"path"
+
+	"tavolo/pkg/eventlog"
+	"tavolo/pkg/storage/natsfiles"
+)
+
 // Folders and files of a data folder.
 const (
 	LogFolder  = "log"
@@ -33,6 +40,18 @@ const (
 	BallotsFolder = "ballots" // secret votes in progress, with their ballots' decryption keys
 	AnswersFolder = "answers" // the answers to open questionnaires without names
 )
+
+// Folders of the embedded NATS server, relative to the data folder.
+const (
+	JetStreamFolder = LogFolder + "/jetstream"
+	// TimersFolder holds the clerk's timers, which it rebuilds from all logs if the folder is missing.
+	TimersFolder = JetStreamFolder + "/" + natsfiles.ServicesAccount + "/streams/TIMERS"
+)
+
+// StreamFolder returns the folder of a workspace's log, relative to the data folder.
+func StreamFolder(workspace string) string {
+	return path.Join(JetStreamFolder, natsfiles.LogAccount, "streams", eventlog.Stream(workspace))
+}
 
 // Entries are the files and subfolders that Tavolo creates in a data folder. The startup checks ignore anything else,
 // such as lost+found.

@@ -168,14 +168,12 @@ func lowSpaceRefusal(free, total uint64) error {
 
 // Watch periodically restores the reserve file, which sets aside emergency disk space, until ctx ends.
 func (d *DiskSpace) Watch(ctx context.Context) {
-	tick := time.NewTicker(watchInterval)
-	defer tick.Stop()
-
+	ticks := time.Tick(watchInterval)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-ticks:
 			d.maintainReserve()
 		}
 	}

@@ -23,7 +23,6 @@ import (
 	"tavolo/pkg/privacy/erasurelist"
 	"tavolo/pkg/privacy/publishedcounts"
 	"tavolo/pkg/storage/atomicfile"
-	"tavolo/pkg/storage/natsfiles"
 	"tavolo/services/ballots"
 	"tavolo/services/feeds"
 	"tavolo/services/people"
@@ -34,7 +33,7 @@ func Exists(dir, workspace string) bool {
 	if !eventlog.IsValidWorkspace(workspace) {
 		return false
 	}
-	if localfile.Exists(logFolder(dir, workspace)) {
+	if localfile.Exists(filepath.Join(dir, datadir.StreamFolder(workspace))) {
 		return true
 	}
 
@@ -85,7 +84,7 @@ func Erase(ctx context.Context, dir, workspace string, list *erasurelist.Writer)
 	if err := forgetLog(dir, workspace); err != nil {
 		return err
 	}
-	return remove(logFolder(dir, workspace))
+	return remove(filepath.Join(dir, datadir.StreamFolder(workspace)))
 }
 
 // eraseRows skips a missing database, because opening it would create it and so hide its loss from the next start.
@@ -117,7 +116,7 @@ func filesOf(dir, workspace string) []string {
 	paths := []string{
 		views + "-wal", views + "-shm", views, filepath.Join(dir, "views", "known"),
 		filepath.Join(dir, datadir.FilesFolder, workspace), filepath.Join(dir, datadir.AnswersFolder, workspace),
-		streamFolder(dir, natsfiles.ServicesAccount, "TIMERS"),
+		filepath.Join(dir, datadir.TimersFolder),
 	}
 
 	lostDir := filepath.Join(dir, datadir.LostFolder)
@@ -128,14 +127,6 @@ func filesOf(dir, workspace string) []string {
 		}
 	}
 	return paths
-}
-
-func logFolder(dir, workspace string) string {
-	return streamFolder(dir, natsfiles.LogAccount, eventlog.Stream(workspace))
-}
-
-func streamFolder(dir, account, stream string) string {
-	return filepath.Join(dir, datadir.LogFolder, "jetstream", account, "streams", stream)
 }
 
 // remove returns once the removals are on disk.

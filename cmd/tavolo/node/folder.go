@@ -83,7 +83,7 @@ func lockFolder(o Options) (*os.File, error) {
 // HasOutsideLog reports whether a data folder was used with an external NATS server, and has no event log of its own.
 func HasOutsideLog(dir string) bool {
 	return localfile.Exists(filepath.Join(dir, datadir.OutsideFile)) &&
-		!localfile.Exists(filepath.Join(dir, datadir.LogFolder, "jetstream"))
+		!localfile.Exists(filepath.Join(dir, datadir.JetStreamFolder))
 }
 
 func (n *Node) checkFolder() (err error) {
