@@ -113,9 +113,7 @@ func (c *eraseDepartmentCmd) mayBeCopy() bool {
 
 // isSameFolder is false for an empty source, because a backup of version 1 does not name its source.
 func isSameFolder(source, dir string) bool {
-	original, missing := os.Stat(filepath.Join(source, datadir.KeysPart))
-	own, err := os.Stat(filepath.Join(dir, datadir.KeysPart))
-	return source != "" && missing == nil && err == nil && os.SameFile(original, own)
+	return source != "" && localfile.IsSame(filepath.Join(source, datadir.KeysPart), filepath.Join(dir, datadir.KeysPart))
 }
 
 // checkDepartment accepts an erased department, so that the operator can repeat an interrupted command.

@@ -182,8 +182,7 @@ func readPartitions(files []string) (territory.Partitions, error) {
 
 		text, _ := minutesfile.DecodeText(data)
 		partition, err := territory.Parse(text)
-		var refusal *decider.Refusal
-		if errors.As(err, &refusal) {
+		if refusal, ok := errors.AsType[*decider.Refusal](err); ok {
 			return nil, terminal.Refusal(path + ": " + terminal.Explain(refusal))
 		}
 		partitions = append(partitions, partition)

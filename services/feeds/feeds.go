@@ -68,8 +68,6 @@ type Options struct {
 	PublicURL string
 	// LocalURL is the base address of links in e-mail if PublicURL is empty.
 	LocalURL string
-	// Version of the program.
-	Version string
 	// Loopback allows webhooks to this machine, without TLS. For tests only.
 	Loopback bool
 	// AllowedInternalAddrs are internal addresses to which the operator allows webhooks, with or without TLS.
@@ -153,9 +151,7 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 }
 
 func (s *Service) startWork(ctx context.Context) (err error) {
-	if s.index, err = newEntryIndex(s.store, s.options.Conn, s.clock, s.entryIDHost); err != nil {
-		return err
-	}
+	s.index = newEntryIndex(s.store, s.options.Conn, s.clock, s.entryIDHost)
 
 	s.changeNotifications, err = s.options.Conn.Subscribe(announce.AnyInitiative, func(msg *nats.Msg) {
 		// The "calm" header marks frequent, minor changes, such as a ballot or a raised hand. They affect no feed.
@@ -216,9 +212,7 @@ func (s *Service) shutdown() error {
 }
 
 func (s *Service) followViews() {
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
-
+	ticks := time.Tick(pollInterval)
 	for {
 		imported, err := s.index.importEntries(s.ctx)
 		if err != nil && s.ctx.Err() == nil {
@@ -231,7 +225,7 @@ func (s *Service) followViews() {
 		select {
 		case <-s.ctx.Done():
 			return
-		case <-tick.C:
+		case <-ticks:
 			s.index.markAllChanged()
 		case <-s.index.wake:
 		}

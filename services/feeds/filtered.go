@@ -3,7 +3,6 @@ package feeds
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"encoding/json"
 	"slices"
 
@@ -12,7 +11,6 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -80,11 +78,10 @@ func (idx *entryIndex) filteredPage(
 
 // workspacesWithEntries seeks from one workspace to the next, because DISTINCT would read every entry.
 func (idx *entryIndex) workspacesWithEntries(ctx context.Context) ([]string, error) {
-	rows := idx.store.query(ctx, `WITH RECURSIVE next (id) AS (
+	workspaces, err := idx.store.query(ctx, `WITH RECURSIVE next (id) AS (
 			SELECT min(workspace) FROM entry
 			UNION ALL SELECT (SELECT min(workspace) FROM entry WHERE workspace > id) FROM next WHERE id IS NOT NULL)
-		SELECT id FROM next WHERE id IS NOT NULL`)
-	workspaces, err := sqlq.Values(rows, func(row *sql.Rows, id *string) error { return row.Scan(id) })
+		SELECT id FROM next WHERE id IS NOT NULL`).Strings()
 	return workspaces, wrap("list workspaces with entries", err)
 }
 
@@ -109,10 +106,6 @@ func (idx *entryIndex) findFiltered(
 		return nil, wrap("encode sequences", err)
 	}
 
-	rows := idx.store.query(ctx, `SELECT n, workspace, seq FROM entry
+	return idx.store.readRefs(ctx, `SELECT n, workspace, seq FROM entry
 		WHERE workspace = ? AND seq IN (SELECT value FROM json_each(?))`, filter.Workspace, string(sequences))
-	refs, err := sqlq.Values(rows, func(row *sql.Rows, ref *entryRef) error {
-		return row.Scan(&ref.number, &ref.workspace, &ref.logSequence)
-	})
-	return refs, wrap("read numbers of entries", err)
 }

@@ -35,8 +35,7 @@ func (e pauseError) Error() string {
 // sendSummariesPeriodically begins at once. A restart empties the mail queue, whose status would otherwise show no problem
 // until the first interval has passed.
 func (s *Service) sendSummariesPeriodically() {
-	startedAt, tick := time.Now(), time.NewTicker(s.summaryInterval())
-	defer tick.Stop()
+	startedAt, ticks := time.Now(), time.Tick(s.summaryInterval())
 
 	for s.ctx.Err() == nil {
 		var retry <-chan time.Time
@@ -51,7 +50,7 @@ func (s *Service) sendSummariesPeriodically() {
 
 		select {
 		case <-s.ctx.Done():
-		case <-tick.C:
+		case <-ticks:
 		case <-retry:
 		case <-s.followers.wake:
 		}

@@ -81,17 +81,13 @@ type refPage struct {
 
 func newEntryIndex(
 	store *store, nc *nats.Conn, clock func() time.Time, entryIDHost func(context.Context) (string, error),
-) (*entryIndex, error) {
-	entryCache, err := lru.New[uint64, cachedEntry](entryCacheSize)
-	if err != nil {
-		return nil, err
-	}
-
-	pageCache, err := lru.New[string, refPage](pageCacheSize)
+) *entryIndex {
+	entryCache, _ := lru.New[uint64, cachedEntry](entryCacheSize) // only a size below 1 is an error
+	pageCache, _ := lru.New[string, refPage](pageCacheSize)
 	return &entryIndex{
 		store: store, nc: nc, clock: clock, entryIDHost: entryIDHost, wake: make(chan struct{}, 1), entryCache: entryCache,
 		pageCache: pageCache, changedWorkspaces: map[string]bool{}, allChanged: true,
-	}, err
+	}
 }
 
 func (idx *entryIndex) markChanged(ws string) {
@@ -234,6 +230,13 @@ func firstEntrySequence(entry *feedv1.Entry) uint64 {
 type entryRef struct {
 	number, logSequence uint64 // position in the global feed; position in the workspace's event log
 	workspace           string
+}
+
+// readRefs runs a statement that selects the number, the workspace and the sequence of entries.
+func (s *store) readRefs(ctx context.Context, statement string, args ...any) ([]entryRef, error) {
+	var ref entryRef
+	refs, err := sqlq.Select(s.query(ctx, statement, args...), &ref, &ref.number, &ref.workspace, &ref.logSequence)
+	return refs, wrap("read numbers of entries", err)
 }
 
 // page is a list of entries for a reader. The reader continues after the entry number resumeAfter. hasMore reports

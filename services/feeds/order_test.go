@@ -20,10 +20,7 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 	}
 	defer func() { _ = store.db.Close() }()
 
-	order, err := newEntryIndex(store, nil, time.Now, func(context.Context) (string, error) { return "localhost", nil })
-	if err != nil {
-		t.Fatal(err)
-	}
+	order := newEntryIndex(store, nil, time.Now, func(context.Context) (string, error) { return "localhost", nil })
 
 	write := func(statement string, args ...any) {
 		t.Helper()

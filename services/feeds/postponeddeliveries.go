@@ -2,7 +2,6 @@ package feeds
 
 import (
 	"context"
-	"database/sql"
 
 	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -41,7 +40,7 @@ func (s *Service) nextPostponed(
 	ctx context.Context, webhookID string,
 ) (entry *feedv1.NumberedEntry, hasPostponed bool, err error) {
 	// The newest entry tells whether its group is public. An older one may belong to the group's private past.
-	newest, err := s.readRefs(ctx, `SELECT max(n), workspace, seq FROM postponed_delivery JOIN entry USING (n)
+	newest, err := s.store.readRefs(ctx, `SELECT max(n), workspace, seq FROM postponed_delivery JOIN entry USING (n)
 		WHERE webhook = ? GROUP BY workspace, initiative ORDER BY 1`, webhookID)
 	if err != nil {
 		return nil, false, err
@@ -50,7 +49,7 @@ func (s *Service) nextPostponed(
 		return nil, len(newest) > 0, err
 	}
 
-	ofGroup, err := s.readRefs(ctx, `SELECT n, workspace, seq FROM postponed_delivery JOIN entry USING (n)
+	ofGroup, err := s.store.readRefs(ctx, `SELECT n, workspace, seq FROM postponed_delivery JOIN entry USING (n)
 		WHERE webhook = ? AND workspace = ? AND initiative = ? ORDER BY n`,
 		webhookID, entry.Entry.Workspace, entry.Entry.Initiative)
 	if err != nil {
@@ -58,13 +57,6 @@ func (s *Service) nextPostponed(
 	}
 	entry, err = s.firstPublic(ctx, ofGroup)
 	return entry, true, err
-}
-
-func (s *Service) readRefs(ctx context.Context, statement string, args ...any) ([]entryRef, error) {
-	refs, err := sqlq.Values(s.store.query(ctx, statement, args...), func(row *sql.Rows, ref *entryRef) error {
-		return row.Scan(&ref.number, &ref.workspace, &ref.logSequence)
-	})
-	return refs, wrap("read postponed entries", err)
 }
 
 func (s *Service) firstPublic(ctx context.Context, refs []entryRef) (*feedv1.NumberedEntry, error) {

@@ -2,7 +2,6 @@ package feeds
 
 import (
 	"context"
-	"database/sql"
 
 	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -58,12 +57,8 @@ func (idx *entryIndex) dropLostEntries(
 
 // findRestores returns the entries below a number that report a restore of a workspace. They belong to no initiative.
 func (idx *entryIndex) findRestores(ctx context.Context, ws string, before uint64) ([]entryRef, error) {
-	rows := idx.store.query(ctx, `SELECT n, workspace, seq FROM entry WHERE n BETWEEN ? AND ? AND +workspace = ?
+	return idx.store.readRefs(ctx, `SELECT n, workspace, seq FROM entry WHERE n BETWEEN ? AND ? AND +workspace = ?
 		AND initiative = ''`, firstRestoreNumber, int64(before)-1, ws)
-	refs, err := sqlq.Values(rows, func(row *sql.Rows, ref *entryRef) error {
-		return row.Scan(&ref.number, &ref.workspace, &ref.logSequence)
-	})
-	return refs, wrap("find restores", err)
 }
 
 // firstRestoreNumber is a time in 2001, in milliseconds. It spares installations without a restore the search.

@@ -223,11 +223,9 @@ func (s *store) lookup(ctx context.Context, name string) (value []byte, err erro
 func (s *store) installationKey(ctx context.Context) (ed25519.PrivateKey, error) {
 	const name = "signing" // also serves as the row and field to which the encrypted seed is bound
 	encryptedSeed, err := s.getOrCreate(ctx, name, func() ([]byte, error) {
-		_, private, err := ed25519.GenerateKey(rand.Reader)
-		if err != nil {
-			return nil, err
-		}
-		return s.seal(name, name, hex.EncodeToString(private.Seed()))
+		seed := make([]byte, ed25519.SeedSize)
+		rand.Read(seed)
+		return s.seal(name, name, hex.EncodeToString(seed))
 	})
 	if err != nil {
 		return nil, err

@@ -74,8 +74,7 @@ func ReadFiles(names []string, remarksOut io.Writer) ([]File, error) {
 // terminal.
 func Parse(name string, data []byte) (*minutesfile.File, error) {
 	parsed, err := minutesfile.Parse(name, data)
-	var problems minutesfile.Problems
-	if errors.As(err, &problems) {
+	if problems, ok := errors.AsType[minutesfile.Problems](err); ok {
 		return nil, terminal.Refusal(problems.Text(terminal.Language()))
 	}
 	return parsed, err

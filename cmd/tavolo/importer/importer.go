@@ -79,8 +79,7 @@ func (im Importer) ImportUpload(
 		FormerMembers: request.FormerMembers,
 	}, permit)
 
-	var fileErr fileError
-	if errors.As(err, &fileErr) {
+	if fileErr, ok := errors.AsType[fileError](err); ok {
 		return nil, fileErr.forAPI()
 	}
 
@@ -91,8 +90,7 @@ func (im Importer) ImportUpload(
 func (im Importer) ImportFile(ctx context.Context, file File) (*commandv1.Receipt, error) {
 	receipt, err := im.importWithRetry(ctx, file, PermitAll)
 
-	var fileErr fileError
-	if errors.As(err, &fileErr) {
+	if fileErr, ok := errors.AsType[fileError](err); ok {
 		return nil, terminal.Refusal(fileErr(terminal.Language()))
 	}
 

@@ -94,12 +94,7 @@ type Restored struct {
 }
 
 // ReadRestored returns the note of the last restore, or the zero value if there is none.
-func ReadRestored(dataDir string) (restored Restored) {
-	if json.Unmarshal([]byte(restoredFile.read(dataDir)), &restored) != nil {
-		return Restored{}
-	}
-	return restored
-}
+func ReadRestored(dataDir string) Restored { return restoredFile.readJSON[Restored](dataDir) }
 
 // Write stores the note in a data folder.
 func (r Restored) Write(dataDir string) error { return restoredFile.writeJSON(dataDir, r) }

@@ -1,8 +1,6 @@
 package monitor
 
 import (
-	"encoding/json"
-
 	"tavolo/cmd/tavolo/datadir"
 	"tavolo/pkg/domain/decider"
 )
@@ -16,11 +14,8 @@ type RefusedStart struct {
 }
 
 // ReadRefusedStart returns the note in a data folder, or the zero value if there is none.
-func ReadRefusedStart(dataDir string) (refused RefusedStart) {
-	if json.Unmarshal([]byte(RefusedStartFile.read(dataDir)), &refused) != nil {
-		return RefusedStart{}
-	}
-	return refused
+func ReadRefusedStart(dataDir string) RefusedStart {
+	return RefusedStartFile.readJSON[RefusedStart](dataDir)
 }
 
 // Write stores the note in a data folder.

@@ -82,6 +82,15 @@ func (file StatusFile) Remove(dataDir string) error {
 	return os.RemoveAll(filepath.Join(dataDir, StatusFolder, string(file)))
 }
 
+// readJSON returns the zero value if the file is missing or damaged.
+func (file StatusFile) readJSON[T any](dataDir string) T {
+	var value, zero T
+	if json.Unmarshal([]byte(file.read(dataDir)), &value) != nil {
+		return zero
+	}
+	return value
+}
+
 func (file StatusFile) writeJSON(dataDir string, value any) error {
 	text, err := json.Marshal(value)
 	if err != nil {

@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"encoding/json"
 	"fmt"
 )
 
@@ -19,12 +18,7 @@ type Version struct {
 func (v Version) String() string { return fmt.Sprintf("%s+%d", v.Release, v.Contract) }
 
 // ReadVersion returns the version stored in a data folder, or the zero value if there is none.
-func ReadVersion(dataDir string) (version Version) {
-	if json.Unmarshal([]byte(VersionFile.read(dataDir)), &version) != nil {
-		return Version{}
-	}
-	return version
-}
+func ReadVersion(dataDir string) Version { return VersionFile.readJSON[Version](dataDir) }
 
 // Write stores the version in a data folder.
 func (v Version) Write(dataDir string) error { return VersionFile.writeJSON(dataDir, v) }

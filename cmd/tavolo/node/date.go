@@ -124,16 +124,12 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 		_ = t.Say("cli/serve-asks-date", "address", o.BaseURL(o.Listen))
 	}
 
-	ticks := time.Tick(clockPollInterval)
 	for !dateQuestion.Confirmed() {
 		if !o.awaitsConfirmation() {
 			return o.CheckDate()
 		}
-
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-ticks:
+		if err := pause(ctx, clockPollInterval); err != nil {
+			return err
 		}
 	}
 
@@ -189,14 +185,8 @@ func (o Options) saveLastRun() {
 }
 
 func (o Options) saveLastRunRegularly(ctx context.Context) {
-	ticks := time.Tick(saveLastRunInterval)
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticks:
-			o.saveLastRun()
-		}
+	for pause(ctx, saveLastRunInterval) == nil {
+		o.saveLastRun()
 	}
 }
 

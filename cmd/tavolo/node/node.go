@@ -152,15 +152,8 @@ func (n *Node) runPeriodically(interval time.Duration, task func()) {
 	task()
 
 	n.runInBackground(func(ctx context.Context) {
-		ticker := time.NewTicker(interval)
-		defer ticker.Stop()
-
-		for ctx.Err() == nil {
-			select {
-			case <-ctx.Done():
-			case <-ticker.C:
-				task()
-			}
+		for pause(ctx, interval) == nil {
+			task()
 		}
 		task()
 	})

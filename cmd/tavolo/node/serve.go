@@ -52,10 +52,8 @@ func Serve(ctx context.Context, n *Node) error {
 			options.Logger.Warn("serve: failed to stop the services", "error", err)
 		}
 
-		select {
-		case <-ctx.Done():
+		if pause(ctx, time.Duration(attempt)*time.Second) != nil {
 			return nil
-		case <-time.After(time.Duration(attempt) * time.Second):
 		}
 
 		var err error

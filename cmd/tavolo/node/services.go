@@ -256,7 +256,7 @@ func (n *Node) startClerk(ctx context.Context, nc *nats.Conn) error {
 func (n *Node) startFeeds(ctx context.Context, nc *nats.Conn) (err error) {
 	o := n.options
 	feedOptions := feeds.Options{
-		Conn: nc, IssuerSeed: n.issuerSeed, Dir: o.path("feeds"), PublicURL: o.PublicURL, Version: o.Version,
+		Conn: nc, IssuerSeed: n.issuerSeed, Dir: o.path("feeds"), PublicURL: o.PublicURL,
 		Loopback: o.AllowLoopback, AllowedInternalAddrs: o.Receivers,
 		Clock: o.Clock, Logger: o.Logger, SummaryInterval: o.NoticeCheckInterval,
 		LocalURL: "http://" + o.Listen, Hold: o.Hold,

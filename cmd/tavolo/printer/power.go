@@ -37,8 +37,7 @@ func WeightedPower(w io.Writer, weights []int64, threshold int64, asJSON bool) e
 	game.Quotas = []int64{threshold}
 
 	powerIndices, err := power.All(game)
-	var invalid *power.Error
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*power.Error](err); ok {
 		return terminal.Refusal("tavolo: " + invalid.Text + ".")
 	}
 	if err != nil {
@@ -101,8 +100,7 @@ func CharterPower(w io.Writer, fileName string, file *minutesfile.File, asJSON b
 		hasCharter = true
 
 		votingPower, err := role.PreviewPower(charter.Rule, charter.Electors)
-		var refusal *decider.Refusal
-		if errors.As(err, &refusal) {
+		if refusal, ok := errors.AsType[*decider.Refusal](err); ok {
 			line, column := file.Place(charter.Path)
 			message := fmt.Sprintf("%s:%d:%d %s: %s", fileName, line, column, charter.Path, terminal.Explain(refusal))
 			return terminal.Refusal(message)

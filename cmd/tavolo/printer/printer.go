@@ -40,13 +40,9 @@ func roleWord(code string) string { return roletext.MarkWord(terminal.Language()
 // roleLabel names a role in the tables that scripts read.
 func roleLabel(code string) string { return terminal.Sentence("role/" + code) }
 
-func formatDistribution(counts map[string]uint32, roles ...string) string {
-	return distributionAs(roleLabel, counts, roles...)
-}
-
-func distributionAs(name func(string) string, counts map[string]uint32, roles ...string) string {
+func formatDistribution(name func(string) string, counts map[string]uint32) string {
 	var parts []string
-	for _, code := range roles {
+	for _, code := range []string{"decisive", "consultative", "none"} {
 		parts = append(parts, fmt.Sprintf("%s %d", name(code), counts[code]))
 	}
 	return strings.Join(parts, ", ")

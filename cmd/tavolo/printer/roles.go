@@ -192,7 +192,7 @@ func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesRespo
 
 	table := terminal.NewTable(w)
 	for _, row := range response.Summaries {
-		decisionsPerRole := formatDistribution(row.Distribution, "decisive", "consultative", "none")
+		decisionsPerRole := formatDistribution(roleLabel, row.Distribution)
 		excluded := terminal.Text("cli/roles-excluded", "n", sum(row.Excluded))
 		printRow(table, row.Who, fmt.Sprint("n=", row.Included), decisionsPerRole, excluded)
 	}

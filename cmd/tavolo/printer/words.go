@@ -184,7 +184,7 @@ func sideLabel(who string) string {
 func summaryInWords(w io.Writer, summaries []*apiv1.RoleSummary) error {
 	rows := []wordRow{{terminal.Text("cli/roles-who"), terminal.Text("cli/roles-decisions"), terminal.Text("cli/roles-by-role")}}
 	for _, summary := range summaries {
-		counts := distributionAs(roleWord, summary.Distribution, "decisive", "consultative", "none") + ", " +
+		counts := formatDistribution(roleWord, summary.Distribution) + ", " +
 			terminal.Text("cli/roles-excluded", "n", sum(summary.Excluded))
 		rows = append(rows, wordRow{sideLabel(summary.Who), fmt.Sprint(summary.Included), counts})
 	}
