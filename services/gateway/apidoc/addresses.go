@@ -2,8 +2,6 @@ package apidoc
 
 import (
 	_ "embed"
-	"encoding/json"
-	"fmt"
 	"sync"
 
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -33,12 +31,7 @@ type address struct {
 	Parameters []string
 }
 
-var loadAddresses = sync.OnceValues(func() (book addressBook, err error) {
-	if err := json.Unmarshal(addressesJSON, &book); err != nil {
-		return book, fmt.Errorf("apidoc: decode addresses.json: %w", err)
-	}
-	return book, nil
-})
+var loadAddresses = sync.OnceValue(func() addressBook { return decodeEmbedded[addressBook]("addresses.json", addressesJSON) })
 
 func (b *openAPIBuilder) body(a address) object {
 	text := object{"type": "string"}
@@ -53,7 +46,7 @@ func (b *openAPIBuilder) body(a address) object {
 		})
 		return object{"schema": with(object{"version": text, "title": text, "next_url": text, "items": listOf(item)})}
 	case "entries":
-		return object{"schema": b.ref(b.entryPage)}
+		return object{"schema": b.ref(findMessage("tavolo.feed.v1.EntryPage"))}
 	case "status":
 		return object{"schema": with(object{"status": text})}
 	}

@@ -12,7 +12,7 @@ package apidoc
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -58,43 +58,36 @@ func (a Alias) Fields() (names []string) {
 // Callers must not modify it.
 func Contract() []byte { return descriptorSet }
 
-// Files returns the descriptors of the .proto files, including their comments.
-var Files = sync.OnceValues(func() (*protoregistry.Files, error) {
+// Files returns the descriptors of the .proto files, including their comments. Like the other embedded files, api.binpb
+// can only be invalid in a broken build, so Files panics then.
+var Files = sync.OnceValue(func() *protoregistry.Files {
 	var set descriptorpb.FileDescriptorSet
-	if err := proto.Unmarshal(descriptorSet, &set); err != nil {
-		return nil, fmt.Errorf("apidoc: decode api.binpb: %w; regenerate it with buf build", err)
-	}
-
+	decodeErr := proto.Unmarshal(descriptorSet, &set)
 	files, err := protodesc.NewFiles(&set)
-	if err != nil {
-		return nil, fmt.Errorf("apidoc: resolve api.binpb: %w; regenerate it with buf build", err)
+	if err := cmp.Or(decodeErr, err); err != nil {
+		panic("apidoc: decode api.binpb: " + err.Error() + "; regenerate it with buf build")
 	}
-
-	return files, nil
+	return files
 })
 
-// findMessage returns the descriptor of a message, including its comments.
-func findMessage(name string) (protoreflect.MessageDescriptor, error) {
-	files, err := Files()
-	if err != nil {
-		return nil, err
+func decodeEmbedded[T any](name string, data []byte) (value T) {
+	if err := json.Unmarshal(data, &value); err != nil {
+		panic("apidoc: decode " + name + ": " + err.Error())
 	}
-
-	descriptor, _ := files.FindDescriptorByName(protoreflect.FullName(name))
-	message, isMessage := descriptor.(protoreflect.MessageDescriptor)
-	if !isMessage {
-		return nil, fmt.Errorf("apidoc: api.binpb has no message %s", name)
-	}
-	return message, nil
+	return value
 }
 
-func apiServices() (descriptors []protoreflect.ServiceDescriptor, err error) {
-	files, err := Files()
+// findMessage returns the descriptor of a message, including its comments.
+func findMessage(name string) protoreflect.Descriptor {
+	message, err := Files().FindDescriptorByName(protoreflect.FullName(name))
 	if err != nil {
-		return nil, err
+		panic("apidoc: api.binpb has no message " + name)
 	}
+	return message
+}
 
-	files.RangeFilesByPackage(apiPackage, func(f protoreflect.FileDescriptor) bool {
+func apiServices() (descriptors []protoreflect.ServiceDescriptor) {
+	Files().RangeFilesByPackage(apiPackage, func(f protoreflect.FileDescriptor) bool {
 		descriptors = append(descriptors, elements(f.Services())...)
 		return true
 	})
@@ -103,7 +96,7 @@ func apiServices() (descriptors []protoreflect.ServiceDescriptor, err error) {
 		return cmp.Or(strings.Compare(a.ParentFile().Path(), b.ParentFile().Path()), a.Index()-b.Index())
 	})
 
-	return descriptors, nil
+	return descriptors
 }
 
 // descriptorList is one of protoreflect's list types, such as MethodDescriptors.

@@ -44,10 +44,7 @@ func apiMethods() (methods []protoreflect.MethodDescriptor) {
 func TestFiles_MatchCompiledContract(t *testing.T) {
 	t.Parallel()
 
-	files, err := apidoc.Files()
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := apidoc.Files()
 
 	comments := protocmp.IgnoreFields((*descriptorpb.FileDescriptorProto)(nil), "source_code_info")
 	compared := 0

@@ -3,7 +3,6 @@ package apidoc
 import (
 	_ "embed"
 	"encoding/json"
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -19,16 +18,9 @@ var asyncAPIOutline string
 // AsyncAPI returns the AsyncAPI 3.0 document. It describes the channels that other programs can use: the WebSocket
 // protocol for clients, and the feeds for associations.
 func AsyncAPI(version string) ([]byte, error) {
-	var document object
-	if err := json.Unmarshal([]byte(fillPlaceholders(asyncAPIOutline)), &document); err != nil {
-		return nil, fmt.Errorf("apidoc: decode asyncapi.json: %w", err)
-	}
+	document := decodeEmbedded[object]("asyncapi.json", []byte(fillPlaceholders(asyncAPIOutline)))
 	nestedObject(document, "info")["version"] = orUnversioned(version)
-
-	if err := addPayloads(nestedObject(document, "components")); err != nil {
-		return nil, err
-	}
-
+	addPayloads(nestedObject(document, "components"))
 	return json.MarshalIndent(document, "", "  ")
 }
 
@@ -78,25 +70,15 @@ var Topics = []Topic{
 }
 
 // addPayloads adds the schemas of the topics' documents and of the feed's entries.
-func addPayloads(components object) error {
+func addPayloads(components object) {
 	payloads := schemas{byName: nestedObject(components, "schemas")}
 
 	var views []object
 	for _, topic := range Topics {
-		view, err := findMessage(topic.Message)
-		if err != nil {
-			return err
-		}
-		views = append(views, payloads.ref(view))
+		views = append(views, payloads.ref(findMessage(topic.Message)))
 	}
 	snapshot := nestedObject(components, "messages", "snapshot", "payload", "properties", "snapshot")
 	nestedObject(snapshot, "properties", "data")["anyOf"] = views
 
-	entry, err := findMessage("tavolo.feed.v1.NumberedEntry")
-	if err != nil {
-		return err
-	}
-	payloads.ref(entry) // registers the schema; asyncapi.json already refers to it
-
-	return nil
+	payloads.ref(findMessage("tavolo.feed.v1.NumberedEntry")) // registers the schema; asyncapi.json already refers to it
 }

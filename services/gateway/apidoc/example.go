@@ -21,12 +21,7 @@ type example struct {
 	Request json.RawMessage
 }
 
-var loadExamples = sync.OnceValue(func() (examples []example) {
-	if err := json.Unmarshal(examplesJSON, &examples); err != nil {
-		panic("apidoc: decode examples.json: " + err.Error())
-	}
-	return examples
-})
+var loadExamples = sync.OnceValue(func() []example { return decodeEmbedded[[]example]("examples.json", examplesJSON) })
 
 // exampleOf returns a method's last request, on which the later steps build, or nil.
 func exampleOf(method protoreflect.MethodDescriptor) (request json.RawMessage) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	_ "embed"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -23,27 +22,13 @@ type openAPIBuilder struct {
 	Document   object
 	Parameters struct{ Language, Person, CommandID, Encoding, Base64 object } // shared headers and query parameters
 	Responses  struct{ File, Refusal object }
-
-	entryPage protoreflect.MessageDescriptor // no method returns it, so no service leads to it
 }
 
 // OpenAPI returns the OpenAPI 3.1 document. It has every API method at its Connect path, the given aliases, and
 // the other addresses for programs.
 func OpenAPI(version string, aliases []Alias) ([]byte, error) {
-	services, err := apiServices()
-	if err != nil {
-		return nil, err
-	}
-
-	builder := &openAPIBuilder{}
-	if err := json.Unmarshal(openAPIOutline, builder); err != nil {
-		return nil, fmt.Errorf("apidoc: decode openapi.json: %w", err)
-	}
-
-	if builder.entryPage, err = findMessage("tavolo.feed.v1.EntryPage"); err != nil {
-		return nil, err
-	}
-
+	services, book := apiServices(), loadAddresses()
+	builder := decodeEmbedded[openAPIBuilder]("openapi.json", openAPIOutline)
 	builder.schemas = schemas{
 		byName:         nestedObject(builder.Document, "components", "schemas"),
 		usedInRequests: map[protoreflect.FullName]bool{},
@@ -67,10 +52,6 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 		}
 	}
 
-	book, err := loadAddresses()
-	if err != nil {
-		return nil, err
-	}
 	for _, tag := range book.Tags {
 		tags = append(tags, object{"name": tag.Name, "description": tag.Description})
 	}

@@ -47,11 +47,7 @@ type (
 
 // Page returns the first page of the documentation, /docs: the calls of docs/api.md, and links to the pages of ServicePages.
 func Page(version string, aliases []Alias) ([]byte, error) {
-	services, err := pageServices(aliases)
-	if err != nil {
-		return nil, err
-	}
-
+	services := pageServices(aliases)
 	return render("overview", map[string]any{
 		"Version": orUnversioned(version), "Steps": pageSteps(services), "Services": services, "Topics": Topics,
 	})
@@ -82,14 +78,9 @@ func indent(request json.RawMessage) string {
 
 // ServicePages returns the reference as one HTML page for each service, by the service's name. They are served below
 // /docs/.
-func ServicePages(aliases []Alias) (map[string][]byte, error) {
-	services, err := pageServices(aliases)
-	if err != nil {
-		return nil, err
-	}
-
-	pages := map[string][]byte{}
-	for _, service := range services {
+func ServicePages(aliases []Alias) (pages map[string][]byte, err error) {
+	pages = map[string][]byte{}
+	for _, service := range pageServices(aliases) {
 		if pages[service.Name], err = render("service", service); err != nil {
 			return nil, err
 		}
@@ -106,13 +97,8 @@ func render(name string, data any) ([]byte, error) {
 	return page.Bytes(), nil
 }
 
-func pageServices(aliases []Alias) (services []pageService, err error) {
-	descriptors, err := apiServices()
-	if err != nil {
-		return nil, err
-	}
-
-	for _, descriptor := range descriptors {
+func pageServices(aliases []Alias) (services []pageService) {
+	for _, descriptor := range apiServices() {
 		service := pageService{Name: string(descriptor.Name()), Description: comment(descriptor)}
 		for _, m := range elements(descriptor.Methods()) {
 			service.Methods = append(service.Methods, newPageMethod(m, aliases))
@@ -120,7 +106,7 @@ func pageServices(aliases []Alias) (services []pageService, err error) {
 		services = append(services, service)
 	}
 
-	book, err := loadAddresses()
+	book := loadAddresses()
 	for _, tag := range book.Tags {
 		service := pageService{Name: tag.Name, Description: tag.Description}
 		for _, a := range book.Addresses {
@@ -131,7 +117,7 @@ func pageServices(aliases []Alias) (services []pageService, err error) {
 		services = append(services, service)
 	}
 
-	return services, err
+	return services
 }
 
 func newPageAddress(book addressBook, a address) pageMethod {

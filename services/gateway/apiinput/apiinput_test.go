@@ -29,10 +29,7 @@ type contractField struct {
 }
 
 func contractFields(t *testing.T) (all []contractField) {
-	files, err := apidoc.Files()
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := apidoc.Files()
 
 	isEntered := map[protoreflect.FullName]bool{"tavolo.command.v1.Command": true} // some messages contain themselves
 	var add func(request, message protoreflect.MessageDescriptor, path, body string)

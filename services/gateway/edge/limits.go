@@ -82,13 +82,10 @@ func acquireSlot(ctx context.Context, slots chan struct{}, timeout time.Duration
 	default:
 	}
 
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
-
 	select {
 	case slots <- struct{}{}:
 		return true
-	case <-timer.C:
+	case <-time.After(timeout):
 	case <-ctx.Done():
 	}
 

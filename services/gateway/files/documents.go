@@ -313,9 +313,7 @@ func (fl *Files) RemoveAllWithdrawnDocuments() {
 		return
 	}
 
-	tick := time.NewTicker(documentCleanupInterval)
-	defer tick.Stop()
-
+	ticks := time.Tick(documentCleanupInterval)
 	for {
 		sessionsByWorkspace, err := fl.Documents.Sessions()
 		if err != nil {
@@ -334,7 +332,7 @@ func (fl *Files) RemoveAllWithdrawnDocuments() {
 		select {
 		case <-fl.Ctx.Done():
 			return
-		case <-tick.C:
+		case <-ticks:
 		}
 	}
 }

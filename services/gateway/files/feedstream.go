@@ -324,9 +324,7 @@ func (fl *Files) followFeed(
 	ctx context.Context, tokenHash []byte, after uint64, send func(n uint64, entry []byte) error,
 	sendHeartbeat func() error,
 ) error {
-	heartbeat := time.NewTicker(heartbeatInterval)
-	defer heartbeat.Stop()
-
+	heartbeats := time.Tick(heartbeatInterval)
 	for isFirstPull := true; ; isFirstPull = false {
 		feedChanged := fl.feedState.nextChange() // get the channel before the query, so that no change is missed
 		page, err := bus.Call(ctx, fl.Conn, feedcall.Pull, &feedv1.PullRequest{
@@ -360,7 +358,7 @@ func (fl *Files) followFeed(
 		case <-ctx.Done():
 			return errDisconnected
 		case <-feedChanged:
-		case <-heartbeat.C:
+		case <-heartbeats:
 			if err := sendHeartbeat(); err != nil {
 				return err
 			}

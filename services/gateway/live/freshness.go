@@ -105,9 +105,7 @@ func (f *viewLagTracker) markUnresponsive(code string, now time.Time) (changed m
 }
 
 func (h *Hub) watchFreshness() {
-	tick := time.NewTicker(freshnessInterval)
-	defer tick.Stop()
-
+	ticks := time.Tick(freshnessInterval)
 	for {
 		ctx, cancel := context.WithTimeout(h.ctx, freshnessInterval)
 		viewProgress, err := bus.Call(ctx, h.Conn, query.Progress, &apiv1.StandingRequest{})
@@ -128,7 +126,7 @@ func (h *Hub) watchFreshness() {
 		select {
 		case <-h.ctx.Done():
 			return
-		case <-tick.C:
+		case <-ticks:
 		}
 	}
 }

@@ -103,14 +103,12 @@ func New(config Config) (*Hub, error) {
 // reconnect it also refreshes all topics, because change notifications may have been lost. It runs until the hub
 // closes.
 func (h *Hub) watchConnection() {
-	recheckTicker := time.NewTicker(recheckInterval)
-	defer recheckTicker.Stop()
-
+	recheckTicks := time.Tick(recheckInterval)
 	for {
 		select {
 		case <-h.ctx.Done():
 			return
-		case <-recheckTicker.C:
+		case <-recheckTicks:
 			h.recheckSockets()
 		case <-h.missedAccessChange:
 			h.recheckSockets()

@@ -176,12 +176,10 @@ func (s *socket) startClosing(code int, reason string) {
 }
 
 func (s *socket) write() {
-	pingTicker := time.NewTicker(s.hub.Limits.Ping)
-	defer pingTicker.Stop()
-
+	pingTicks := time.Tick(s.hub.Limits.Ping)
 	for {
 		select {
-		case <-pingTicker.C:
+		case <-pingTicks:
 			if s.conn.WriteControl(websocket.PingMessage, nil, s.writeDeadline()) != nil {
 				s.abort()
 				return

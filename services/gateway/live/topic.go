@@ -177,14 +177,12 @@ func (t *topic) isIdle(immediately bool) bool {
 func (t *topic) run() {
 	const withoutDelay, afterIdleLifetime = true, false // values for removeIdle's parameter "immediately"
 	limits := t.hub.Limits
-	rereadTicker := time.NewTicker(limits.RereadInterval)
-	defer rereadTicker.Stop()
-
+	rereadTicks := time.Tick(limits.RereadInterval)
 	for {
 		select {
 		case <-t.hub.ctx.Done():
 			return
-		case <-rereadTicker.C:
+		case <-rereadTicks:
 			if t.hub.removeIdle(t, afterIdleLifetime) {
 				return
 			}

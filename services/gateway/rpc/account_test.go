@@ -13,9 +13,9 @@ func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
 
 	seen := map[string]bool{}
 	for range 1000 {
-		code, err := newCode()
-		if err != nil || len(code) != 6 || strings.ContainsAny(code, "01IOL") || !invitationLookup(code).Code {
-			t.Fatalf("newCode = %q, %v; want six unambiguous characters", code, err)
+		code := newCode()
+		if len(code) != 6 || strings.ContainsAny(code, "01IOL") || !invitationLookup(code).Code {
+			t.Fatalf("newCode = %q, want six unambiguous characters", code)
 		}
 		seen[code] = true
 	}

@@ -3,7 +3,6 @@ package rpc
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
 	"math/big"
 	"strings"
 
@@ -33,17 +32,14 @@ const (
 	maxWrongCodesPerAddress, maxWrongCodesInTotal = 10, 100
 )
 
-func newCode() (string, error) {
+func newCode() string {
 	code := make([]byte, codeLength)
 	for i := range code {
-		n, err := rand.Int(rand.Reader, big.NewInt(int64(len(CodeAlphabet))))
-		if err != nil {
-			return "", fmt.Errorf("gateway: generate invitation code: %w", err)
-		}
+		n, _ := rand.Int(rand.Reader, big.NewInt(int64(len(CodeAlphabet)))) // rand.Reader never fails
 		code[i] = CodeAlphabet[n.Int64()]
 	}
 
-	return string(code), nil
+	return string(code)
 }
 
 func retryWhileTaken[T any](create func() (T, error)) (T, error) {

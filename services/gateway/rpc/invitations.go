@@ -70,11 +70,7 @@ func (api *API) invite(
 
 	linkSecret, linkSecretHash := NewInvitation()
 	return retryWhileTaken(func() (*apiv1.InvitationMade, error) { // the random short code may already be in use
-		shortCode, err := newCode()
-		if err != nil {
-			return nil, err
-		}
-
+		shortCode := newCode()
 		stored, err := CallPeople(ctx, api, peoplecall.Invite, &peoplev1.InviteRequest{
 			Account: reqCtx.Account, Invitation: invitation, Secret: linkSecretHash, Code: access.HashSecret(shortCode),
 		})
