@@ -16,18 +16,12 @@ const maxCachedAggregates = 2048
 // aggregateCache is an LRU cache of aggregates, each with its commits applied. A cached aggregate
 // is only ever replaced, never modified, so readers need no lock.
 type aggregateCache struct {
-	entries *lru.Cache[cacheKey, *aggregate.Aggregate]
+	entries *lru.Cache[aggregateRef, *aggregate.Aggregate]
 	putting sync.Mutex
 }
 
-// cacheKey identifies an aggregate in the aggregateCache.
-type cacheKey struct {
-	workspace string
-	key       aggregate.Key
-}
-
 func newAggregateCache() *aggregateCache {
-	c, err := lru.New[cacheKey, *aggregate.Aggregate](maxCachedAggregates)
+	c, err := lru.New[aggregateRef, *aggregate.Aggregate](maxCachedAggregates)
 	if err != nil {
 		panic(err) // only for a size that is not positive
 	}
@@ -35,7 +29,7 @@ func newAggregateCache() *aggregateCache {
 }
 
 func (c *aggregateCache) get(workspace string, key aggregate.Key) *aggregate.Aggregate {
-	state, _ := c.entries.Get(cacheKey{workspace, key})
+	state, _ := c.entries.Get(aggregateRef{workspace, key})
 	return state
 }
 
@@ -45,12 +39,12 @@ func (c *aggregateCache) put(workspace string, state *aggregate.Aggregate) {
 	defer c.putting.Unlock()
 
 	if cached := c.get(workspace, state.Key); cached == nil || cached.Seq < state.Seq {
-		c.entries.Add(cacheKey{workspace, state.Key}, state)
+		c.entries.Add(aggregateRef{workspace, state.Key}, state)
 	}
 }
 
 func (c *aggregateCache) remove(workspace string, key aggregate.Key) {
-	c.entries.Remove(cacheKey{workspace, key})
+	c.entries.Remove(aggregateRef{workspace, key})
 }
 
 // evict removes the given aggregates from the cache. It also removes the initiative (working group) that each of them
@@ -93,13 +87,13 @@ func (c *aggregateCache) applyBatch(workspace string, pending []eventlog.Pending
 	// Only within one atomic batch is each commit's sequence known. After a larger append, evict the aggregates instead.
 	isOneAtomicBatch := len(pending) <= maxAtomicBatch
 	firstSeq := lastSeq + 1 - uint64(len(pending))
-	updated := map[cacheKey]*aggregate.Aggregate{} // a nil value means that the state must be evicted
+	updated := map[aggregateRef]*aggregate.Aggregate{} // a nil value means that the state must be evicted
 	for i, p := range pending {
-		key := cacheKey{workspace, aggregate.Key{Kind: aggregate.Kind(p.Commit.Aggregate), ID: p.Commit.AggregateId}}
+		key := aggregateRef{workspace, aggregate.Key{Kind: aggregate.Kind(p.Commit.Aggregate), ID: p.Commit.AggregateId}}
 		state, seen := updated[key]
 		if !seen && isOneAtomicBatch {
 			if p.After == 0 {
-				state = aggregate.New(key.key)
+				state = aggregate.New(key.Key)
 			} else if cached, ok := c.entries.Get(key); ok {
 				state = cached.Clone()
 			}
