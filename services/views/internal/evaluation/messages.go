@@ -23,20 +23,13 @@ func intervalMessage(interval evidence.Interval) *apiv1.TableInterval {
 	return &apiv1.TableInterval{Low: low, High: high}
 }
 
-// If isComputable is false, for example because a proportion has no cases, Points stays unset. CanBeChance means that
-// the difference is not statistically significant.
-func differenceMessage(
-	difference evidence.Difference, first, second evidence.Share, isComputable bool,
-) *apiv1.ShareDifference {
-	message := &apiv1.ShareDifference{
-		First: shareMessage(first), Second: shareMessage(second), CanBeChance: difference.CanBeChance(),
+// CanBeChance means that the difference is not statistically significant.
+func differenceMessage(difference evidence.Difference, first, second evidence.Share) *apiv1.ShareDifference {
+	return &apiv1.ShareDifference{
+		First: shareMessage(first), Second: shareMessage(second),
+		Points: evidence.InPoints(difference.By), CanBeChance: difference.CanBeChance(),
 		Interval: &apiv1.TableInterval{Low: evidence.InPoints(difference.Low), High: evidence.InPoints(difference.High)},
 	}
-	if isComputable {
-		message.Points = evidence.InPoints(difference.By)
-	}
-
-	return message
 }
 
 func ledgerRow(summary evidence.Aggregate) *apiv1.LedgerRow {

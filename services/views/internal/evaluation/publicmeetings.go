@@ -32,8 +32,7 @@ func publicMeetings(
 	// skips the table's other rows, which describe the groups (initiatives) themselves.
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT key FROM facet
 		WHERE (opened_at = 0 OR opened_at >= ?) AND key <> initiative`, from.UnixMilli())
-	var id string
-	sessionIDs, err := sqlq.Select(query, &id, &id)
+	sessionIDs, err := query.Strings()
 	if err != nil {
 		return nil, err
 	}

@@ -170,8 +170,7 @@ func surveyRowMessage(row *evidence.Row) *apiv1.Table3Row {
 		message.Published, message.Printed = shareMessage(row.Published.Share), row.Published.Printed
 	}
 	if difference := row.FromSurvey; difference != nil {
-		const isDefined = true
-		message.Difference = differenceMessage(*difference, *row.Evidenced, row.Published.Share, isDefined)
+		message.Difference = differenceMessage(*difference, *row.Evidenced, row.Published.Share)
 	}
 	if row.Finite != nil {
 		message.Finite = intervalMessage(*row.Finite)

@@ -47,8 +47,7 @@ func (s *selection) yearsWithDecisions(ctx context.Context, d department) (years
 	query := sqlq.On(ctx, d.DB).Query(`SELECT DISTINCT month / 12 FROM tally
 		WHERE who = ? AND initiative = ? AND month <= ?`,
 		s.stakeholders, s.Initiative, tables.MonthNumber(s.asOf.UnixMilli()))
-	var year uint32
-	return sqlq.Select(query, &year, &year)
+	return sqlq.Column[uint32](query)
 }
 
 // yearSpan is some whole Italian years. A zero end is open.

@@ -200,7 +200,5 @@ func requireOwnFollowed(s *store.Store, req *apiv1.GetHomeRequest) error {
 }
 
 func listGroupIDs(ctx context.Context, ws *store.Workspace) ([]string, error) {
-	statement := sqlq.On(ctx, ws.DB).Query(`SELECT key FROM aggregate WHERE kind = ?`, string(aggregate.Initiative))
-	var id string
-	return sqlq.Select(statement, &id, &id)
+	return sqlq.On(ctx, ws.DB).Query(`SELECT key FROM aggregate WHERE kind = ?`, string(aggregate.Initiative)).Strings()
 }

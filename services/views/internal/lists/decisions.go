@@ -95,8 +95,7 @@ func labelsAmong(ctx context.Context, ws *store.Workspace, selection listFilter)
 		FROM listed INDEXED BY listed_by_date WHERE kind = 'decision'` + selection.condition + ` ORDER BY 1`
 	args := append([]any{ws.Now().UnixMilli(), string(decision.LabelOverdue)}, selection.args...)
 
-	var label string
-	return sqlq.Select(sqlq.On(ctx, ws.DB).Query(query, args...), &label, &label)
+	return sqlq.On(ctx, ws.DB).Query(query, args...).Strings()
 }
 
 // serviceUsersRole reads the table "ledger", which stores the role of each stakeholder group (the column "who") in each
@@ -143,8 +142,8 @@ func (r decisionLister) selectDecisions(
 		return filter, err
 	}
 
-	err = filter.whereIn("aggregate", rowIDs)
-	return filter, err
+	filter.whereIn("aggregate", rowIDs)
+	return filter, nil
 }
 
 func getDecisionOrigin(

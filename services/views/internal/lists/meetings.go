@@ -2,7 +2,6 @@ package lists
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -102,8 +101,7 @@ func listItems(
 		if err != nil {
 			return nil, err
 		}
-		list, _ := json.Marshal(append([]string{}, ids...)) // cannot fail for strings; nil would give null
-		filter.where("key NOT IN (SELECT value FROM json_each(?))", string(list))
+		filter.where("key NOT IN (SELECT value FROM json_each(?))", store.JSONList(ids))
 	}
 
 	page, err := filter.read(ctx, ws, req.Page)

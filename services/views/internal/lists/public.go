@@ -3,9 +3,6 @@ package lists
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -166,9 +163,7 @@ func (r decisionLister) findEntries(
 	}
 
 	var inGroups listFilter
-	if err := inGroups.whereIn("initiative", groupIDs); err != nil {
-		return nil, err
-	}
+	inGroups.whereIn("initiative", groupIDs)
 	if !publiclist.SelectsDecisions(req.Filter) {
 		found, _, err := newestEntries(ctx, ws, req, inGroups)
 		return found, err
@@ -195,9 +190,11 @@ func (r decisionLister) findMatchingEntries(
 	ctx context.Context, ws *store.Workspace, req *feedv1.FindEntriesRequest, groupIDs []string,
 ) (*feedv1.FindEntriesResponse, error) {
 	selection, err := r.selectClosed(ctx, ws, req.Filter)
-	if err = errors.Join(err, selection.whereIn("initiative", groupIDs)); err != nil {
+	if err != nil {
 		return nil, err
 	}
+
+	selection.whereIn("initiative", groupIDs)
 	if req.Filter.Words == "" {
 		found, _, err := newestEntries(ctx, ws, req, selection)
 		return found, err
@@ -210,10 +207,7 @@ func (r decisionLister) findMatchingEntries(
 
 	for {
 		withWords := selection
-		if err := withWords.whereIn("+aggregate", candidates.RowIDs()); err != nil {
-			return nil, err
-		}
-
+		withWords.whereIn("+aggregate", candidates.RowIDs())
 		found, decisions, err := newestEntries(ctx, ws, req, withWords)
 		if err != nil {
 			return nil, err
@@ -278,11 +272,12 @@ func (r decisionLister) selectPublic(
 	}
 
 	selection, err := r.selectClosed(ctx, ws, filter)
-	if err = errors.Join(err, selection.whereIn("initiative", groupIDs)); err != nil || filter.Words == "" {
+	selection.whereIn("initiative", groupIDs)
+	if err != nil || filter.Words == "" {
 		return selection, err
 	}
 
-	matches := []int64{}
+	var matches []int64
 	for _, groupID := range groupIDs {
 		rowIDs, err := r.index.Decisions(ctx, ws, groupID, filter.Words)
 		if err != nil {
@@ -291,8 +286,8 @@ func (r decisionLister) selectPublic(
 		matches = append(matches, rowIDs...)
 	}
 
-	err = selection.whereIn("aggregate", matches)
-	return selection, err
+	selection.whereIn("aggregate", matches)
+	return selection, nil
 }
 
 func (r decisionLister) selectClosed(
@@ -333,14 +328,8 @@ func publicGroups(ctx context.Context, ws *store.Workspace, filter *feedv1.Publi
 	return groupIDs, err
 }
 
-func (f *listFilter) whereIn(column string, values any) error {
-	list, err := json.Marshal(values)
-	if err != nil {
-		return fmt.Errorf("encode values of %s: %w", column, err)
-	}
-
-	f.where(column+" IN (SELECT value FROM json_each(?))", string(list))
-	return nil
+func (f *listFilter) whereIn[ID string | int64](column string, ids []ID) {
+	f.where(column+" IN (SELECT value FROM json_each(?))", store.JSONList(ids))
 }
 
 func publicSummary(row listEntry, now time.Time, decrypt present.Decrypt) *apiv1.DecisionSummary {

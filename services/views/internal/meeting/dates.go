@@ -6,7 +6,6 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -81,7 +80,7 @@ func dateAnswerViews(
 // getDates serves the page behind the poll's secret link. If the poll has ended, the response has the link but no
 // dates, so that the page can say that the poll is over.
 func getDates(ctx context.Context, ws *store.Workspace, req *apiv1.DatesRequest) (*apiv1.DatesResponse, error) {
-	meeting, group, err := readWithInitiative(ctx, ws, req.Session)
+	meeting, group, _, err := readWithInitiative(ctx, ws, req.Session)
 	if err != nil {
 		return nil, err
 	}
@@ -94,22 +93,4 @@ func getDates(ctx context.Context, ws *store.Workspace, req *apiv1.DatesRequest)
 			resp.Dates = &apiv1.DatesView{Link: decrypt(poll.Link)}
 		}
 	})
-}
-
-// readWithInitiative reads a session and its initiative in one transaction, so that they are consistent.
-func readWithInitiative(
-	ctx context.Context, ws *store.Workspace, sessionID string,
-) (*session.State, *initiative.State, error) {
-	ws, _, endTransaction, err := ws.Begin(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer endTransaction()
-
-	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, sessionID)
-	if err != nil {
-		return nil, nil, err
-	}
-
-	return meeting.Session, group.Initiative, nil
 }

@@ -38,7 +38,7 @@ func documentViews(
 func getDocument(
 	ctx context.Context, ws *store.Workspace, req *apiv1.DocumentRequest,
 ) (*apiv1.DocumentResponse, error) {
-	meeting, group, err := readWithInitiative(ctx, ws, req.Session)
+	meeting, group, _, err := readWithInitiative(ctx, ws, req.Session)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,8 @@ import (
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/session"
 	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
@@ -172,6 +174,23 @@ func labelSameNamedDepartments(views []*apiv1.WorkspaceView) {
 			view.Apart = view.Id
 		}
 	}
+}
+
+// readWithInitiative reads a session and its initiative in one transaction, so that both are as of the sequence seq.
+func readWithInitiative(
+	ctx context.Context, ws *store.Workspace, sessionID string,
+) (_ *session.State, _ *initiative.State, seq uint64, err error) {
+	ws, seq, endTransaction, err := ws.Begin(ctx)
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	defer endTransaction()
+
+	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, sessionID)
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	return meeting.Session, group.Initiative, seq, nil
 }
 
 func findByID(aggregates []*aggregate.Aggregate, id string) *aggregate.Aggregate {

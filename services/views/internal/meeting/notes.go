@@ -17,22 +17,8 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-func readNotes(ctx context.Context, ws *store.Workspace, id string) (*session.State, *initiative.State, uint64, error) {
-	ws, seq, endTransaction, err := ws.Begin(ctx)
-	if err != nil {
-		return nil, nil, 0, err
-	}
-	defer endTransaction()
-
-	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, id)
-	if err != nil {
-		return nil, nil, 0, err
-	}
-	return meeting.Session, group.Initiative, seq, nil
-}
-
 func getNotebook(ctx context.Context, ws *store.Workspace, req *apiv1.GetNotebookRequest) (*apiv1.NotebookView, error) {
-	meeting, group, seq, err := readNotes(ctx, ws, req.Session)
+	meeting, group, seq, err := readWithInitiative(ctx, ws, req.Session)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +140,7 @@ func noteNames(group *initiative.State, known *markedtext.Names, forStandIn bool
 }
 
 func getNotes(ctx context.Context, ws *store.Workspace, req *apiv1.GetNotesRequest) (*apiv1.NotesView, error) {
-	meeting, group, seq, err := readNotes(ctx, ws, req.Session)
+	meeting, group, seq, err := readWithInitiative(ctx, ws, req.Session)
 	if err != nil {
 		return nil, err
 	}

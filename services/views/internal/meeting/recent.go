@@ -114,8 +114,7 @@ func recentIDs(ctx context.Context, ws *store.Workspace, initiativeID string, si
 			WHERE listed.initiative = ?1 AND listed.kind = 'session' AND f.kind = ?4 ORDER BY at DESC LIMIT ?5))`,
 		initiativeID, ws.Now().UnixMilli(), since.UnixMilli(),
 		int32(eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP), recentSessionCount)
-	var id string
-	ids, err := sqlq.Select(query, &id, &id)
+	ids, err := query.Strings()
 
 	for _, agg := range slices.Concat(sessions, proposed, accepted) {
 		ids = append(ids, agg.ID)

@@ -68,8 +68,7 @@ func MeetingsByGroup(
 	where.Add("opened_at <= ?", last)
 	where.AddIf(req.Initiative != "", "initiative = ?", req.Initiative)
 	where.AddIf(req.Kind != 0, "kind = ?", int32(req.Kind))
-	var id string
-	ids, err := sqlq.Select(sqlq.On(ctx, ws.DB).Query(`SELECT key FROM facet`+where.String(), where.Args...), &id, &id)
+	ids, err := sqlq.On(ctx, ws.DB).Query(`SELECT key FROM facet`+where.String(), where.Args...).Strings()
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"encoding/json"
 	"time"
 
 	"tavolo/pkg/domain/aggregate"
@@ -72,18 +71,13 @@ func (h *History) preload(ctx context.Context, rowIDs []int64) error {
 	clear(h.aggregates)
 	clear(h.keyByRow)
 
-	rowIDsJSON, err := json.Marshal(rowIDs)
-	if err != nil {
-		return err
-	}
-
 	// The query returns one row per commit, grouped by aggregate. The table "record" holds the commits.
 	query := sqlq.On(ctx, h.ws.DB).Query(`WITH wanted (id) AS (SELECT value FROM json_each(?)),
 		parent (item, session) AS (SELECT d.item, d.session FROM wanted w JOIN decision d ON d.aggregate = w.id)
 		SELECT a.id, a.kind, a.key, r.seq, r.body
 		FROM (SELECT id FROM wanted UNION SELECT item FROM parent
 			UNION SELECT s.id FROM parent p JOIN aggregate s ON s.kind = 'session' AND s.key = p.session) n
-		JOIN aggregate a ON a.id = n.id JOIN record r ON r.aggregate = a.id ORDER BY a.id, r.seq`, string(rowIDsJSON))
+		JOIN aggregate a ON a.id = n.id JOIN record r ON r.aggregate = a.id ORDER BY a.id, r.seq`, JSONList(rowIDs))
 
 	var agg tables.ReplayedAggregate
 	var rowID, previousRowID, seq int64

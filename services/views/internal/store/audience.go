@@ -67,7 +67,7 @@ func commitList(texts []*peoplev1.SealedWords) string {
 	for i, text := range texts {
 		commitIDs[i] = text.Commit
 	}
-	return jsonList(commitIDs)
+	return JSONList(commitIDs)
 }
 
 // show returns a text as the reader gets it. For an outsider, a text of unknown origin is empty.

@@ -18,7 +18,7 @@ func (w *Workspace) FindAll(ctx context.Context, kind aggregate.Kind, ids ...str
 		return nil, nil
 	}
 
-	return w.listWhere(ctx, `kind = ? AND key IN (SELECT value FROM json_each(?))`, string(kind), jsonList(ids))
+	return w.listWhere(ctx, `kind = ? AND key IN (SELECT value FROM json_each(?))`, string(kind), JSONList(ids))
 }
 
 // Linked returns the aggregates that have a link of the given relation to any of the targets, in order of creation. For
@@ -32,7 +32,7 @@ func (w *Workspace) Linked(
 
 	const condition = `id IN (SELECT aggregate FROM link
 		WHERE relation = ? AND target IN (SELECT value FROM json_each(?)))`
-	return w.listWhere(ctx, condition, string(relation), jsonList(targets))
+	return w.listWhere(ctx, condition, string(relation), JSONList(targets))
 }
 
 // LinkedAnywhere is Linked for all targets.
@@ -64,7 +64,7 @@ func (w *Workspace) LastLinked(
 func (w *Workspace) DecisionsOn(ctx context.Context, itemIDs ...string) ([]*aggregate.Aggregate, error) {
 	const condition = `id IN (SELECT d.aggregate FROM aggregate i JOIN decision d ON d.item = i.id
 		WHERE i.kind = 'item' AND i.key IN (SELECT value FROM json_each(?)))`
-	return w.listWhere(ctx, condition, jsonList(itemIDs))
+	return w.listWhere(ctx, condition, JSONList(itemIDs))
 }
 
 // Questionnaires returns, in order of creation, each questionnaire that is addressed to the participants of the
@@ -76,7 +76,7 @@ func (w *Workspace) Questionnaires(
 		UNION ALL SELECT aggregate FROM link WHERE relation = ? AND target IN (SELECT value FROM json_each(?))
 		UNION ALL SELECT id FROM aggregate WHERE kind = 'questionnaire' AND key IN (SELECT value FROM json_each(?)))`
 	return w.listWhere(ctx, condition, string(tables.QuestionnaireToSession), sessionID,
-		string(tables.QuestionnaireToItem), jsonList(itemIDs), jsonList(ids))
+		string(tables.QuestionnaireToItem), JSONList(itemIDs), JSONList(ids))
 }
 
 // SessionsFrom returns the first twenty sessions of a group from a time on, in order of creation.
@@ -101,8 +101,9 @@ func Union(lists ...[]*aggregate.Aggregate) (union []*aggregate.Aggregate) {
 	return union
 }
 
-func jsonList(ids []string) string {
-	nonNilIDs := append([]string{}, ids...) // a nil slice would be encoded as null
-	encoded, _ := json.Marshal(nonNilIDs)   // cannot fail for strings
+// JSONList returns ids as the argument of SQLite's json_each, which is how a query takes a list of any length.
+func JSONList[ID string | int64](ids []ID) string {
+	nonNilIDs := append([]ID{}, ids...)   // a nil slice would be encoded as null
+	encoded, _ := json.Marshal(nonNilIDs) // cannot fail for strings and numbers
 	return string(encoded)
 }

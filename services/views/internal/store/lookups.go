@@ -22,7 +22,7 @@ func (w *Workspace) Listings(ctx context.Context, initiativeID string) ([]presen
 
 // SessionListings returns a short summary of each decision in the given sessions, for display in lists.
 func (w *Workspace) SessionListings(ctx context.Context, sessionIDs []string) ([]present.Listing, error) {
-	return w.listings(ctx, `session IN (SELECT value FROM json_each(?))`, jsonList(sessionIDs))
+	return w.listings(ctx, `session IN (SELECT value FROM json_each(?))`, JSONList(sessionIDs))
 }
 
 // listings omits decisions that were struck from the record.

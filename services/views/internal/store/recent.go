@@ -31,7 +31,7 @@ func (w *Workspace) Excerpt(ctx context.Context, sessions []*aggregate.Aggregate
 	agendaItems, agendaErr := w.FindAll(ctx, aggregate.Item, itemIDs...)
 	discussedItems, discussedErr := w.Linked(ctx, tables.ItemToSession, sessionIDs...)
 	decisions, decisionsErr := w.listWhere(ctx,
-		`id IN (SELECT aggregate FROM decision WHERE session IN (SELECT value FROM json_each(?)))`, jsonList(sessionIDs))
+		`id IN (SELECT aggregate FROM decision WHERE session IN (SELECT value FROM json_each(?)))`, JSONList(sessionIDs))
 
 	excerpt := Excerpt{Sessions: sessions, Items: Union(agendaItems, discussedItems), Decisions: decisions}
 	return excerpt, cmp.Or(agendaErr, discussedErr, decisionsErr)

@@ -232,15 +232,13 @@ func (s *Store) allDatabases() map[string]*database {
 func (s *Store) Has(id string) bool { return s.database(id) != nil }
 
 func (s *Store) maintain() {
-	ticker := time.NewTicker(discoveryInterval)
-	defer ticker.Stop()
-
+	ticks := time.Tick(discoveryInterval)
 	for {
 		s.pollProgress()
 		select {
 		case <-s.ctx.Done():
 			return
-		case <-ticker.C:
+		case <-ticks:
 		}
 
 		s.rebuildDamaged()
