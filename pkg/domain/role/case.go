@@ -17,7 +17,7 @@ import (
 func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.State, asOf time.Time) *Case {
 	c := &Case{Decision: vote, AsOf: asOf}
 	if agendaItem != nil {
-		c.ProposedBy, c.ProposedSeq = agendaItem.ProposedBy, agendaItem.ProposedSeq
+		c.ProposedBy = agendaItem.ProposedBy
 		c.Replies = agendaItem.Contributions // unfiltered, because replies may come after the close
 		for _, contribution := range agendaItem.Contributions {
 			if !contribution.At.After(vote.ClosedAt) {

@@ -44,8 +44,6 @@ type Case struct {
 	Activities []session.Activity
 	// ProposedBy is the id of the participant who proposed the agenda item, or "" if that was not recorded.
 	ProposedBy string
-	// ProposedSeq is the event log position at which the agenda item was proposed.
-	ProposedSeq uint64
 	// Participants are the people on the session's attendance list, followed by the members of the electorate who are
 	// not on it.
 	Participants []Participant

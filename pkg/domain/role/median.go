@@ -1,31 +1,27 @@
 package role
 
-import (
-	"cmp"
-	"math/big"
-)
+import "cmp"
 
 // This file computes the median role over many decisions (docs/rules/figures.md).
 //
 // With the order None < Consultative < Decisive, the median is the highest role that the party reached in at least half
-// of the decisions, by weight. So a single exceptional decision can neither raise nor lower it, and the threshold of
+// of the decisions. So a single exceptional decision can neither raise nor lower it, and the threshold of
 // one half is its only parameter.
 
 // LeastIncluded is the default minimum sample size: with fewer decisions, Median reports no median role.
 const LeastIncluded = 3
 
-// Weighted is an input value for Median: someone's role in one decision, together with that decision's weight.
-type Weighted struct {
+// Tally counts the decisions in which someone had the same role for the same reason.
+type Tally struct {
 	Role   Role
 	Reason Reason
-	// Weight is the importance of the decision. It is 1 unless the terms of the vote set a weight. 0 is read as 1.
-	Weight uint64
+	N      int
 }
 
 // Summary is the result of Median: the median role over many decisions, and the counts behind it.
 type Summary struct {
 	// Role is the median of the roles that a person or a group had. It is Other (undetermined) if there are too few
-	// decisions, or if decisions with an undetermined role have at least half of the total weight.
+	// decisions, or if decisions with an undetermined role are at least half of them.
 	Role Role
 	// Best and Worst are the most and the least influential role in any counted decision, on the scale None <
 	// Consultative < Decisive. They are empty if no role could be determined.
@@ -51,41 +47,38 @@ func (r Reason) Excludes() bool {
 // rolesAscending lists the roles from lowest to highest.
 var rolesAscending = []Role{None, Consultative, Decisive}
 
-// Median returns the weighted median of the roles that a person or a group had: the highest role reached in at least
+// Median returns the median of the roles that a person or a group had: the highest role reached in at least
 // half of the decisions. With fewer than minDecisions usable decisions, the role is Other (undetermined). If
 // minDecisions is 0, the default LeastIncluded applies.
-func Median(decisions []Weighted, minDecisions int) Summary {
+func Median(tallies []Tally, minDecisions int) Summary {
 	minDecisions = cmp.Or(minDecisions, LeastIncluded)
 	summary := Summary{Role: Other, Distribution: map[Role]int{}, Excluded: map[Reason]int{}}
-	weightByRole := map[Role]*big.Int{None: {}, Consultative: {}, Decisive: {}, Other: {}}
-	totalWeight := new(big.Int)
-	for _, d := range decisions {
-		if d.Reason.Excludes() {
-			summary.Excluded[d.Reason]++
-			continue
+	for _, t := range tallies {
+		switch {
+		case t.N <= 0:
+		case t.Reason.Excludes():
+			summary.Excluded[t.Reason] += t.N
+		default:
+			summary.Included += t.N
+			summary.Distribution[t.Role] += t.N
 		}
-		summary.Included++
-		summary.Distribution[d.Role]++
-		weight := new(big.Int).SetUint64(max(d.Weight, 1))
-		weightByRole[d.Role].Add(weightByRole[d.Role], weight)
-		totalWeight.Add(totalWeight, weight)
 	}
 
+	counts := summary.Distribution
 	for _, r := range rolesAscending {
-		if summary.Distribution[r] > 0 {
+		if counts[r] > 0 {
 			summary.Worst = cmp.Or(summary.Worst, r)
 			summary.Best = r
 		}
 	}
 
-	reachesHalf := func(weight *big.Int) bool { return new(big.Int).Add(weight, weight).Cmp(totalWeight) >= 0 }
-	consultativeOrHigher := new(big.Int).Add(weightByRole[Consultative], weightByRole[Decisive])
+	reachesHalf := func(n int) bool { return 2*n >= summary.Included }
 	switch {
-	case summary.Included < max(minDecisions, 1), reachesHalf(weightByRole[Other]):
+	case summary.Included < max(minDecisions, 1), reachesHalf(counts[Other]):
 		// There are too few decisions, or too many unclear ones, so the role stays Other.
-	case reachesHalf(weightByRole[Decisive]):
+	case reachesHalf(counts[Decisive]):
 		summary.Role = Decisive
-	case reachesHalf(consultativeOrHigher):
+	case reachesHalf(counts[Consultative] + counts[Decisive]):
 		summary.Role = Consultative
 	default:
 		summary.Role = None

@@ -11,15 +11,17 @@ import (
 	"tavolo/pkg/domain/role"
 )
 
-// decisions returns decisions of equal weight: D, C and N for the roles, L for a lot (Other, included), X for no
+// decisions returns one decision for each letter: D, C and N for the roles, L for a lot (Other, included), X for no
 // decision (Other, excluded).
-func decisions(letters string) []role.Weighted {
-	var list []role.Weighted
+func decisions(letters string) []role.Tally {
+	var list []role.Tally
 	for _, l := range letters {
-		list = append(list, map[rune]role.Weighted{
+		one := map[rune]role.Tally{
 			'D': {Role: role.Decisive, Reason: role.BindingVote}, 'C': {Role: role.Consultative, Reason: role.AdviceGiven}, 'N': {Role: role.None, Reason: role.Absent},
 			'L': {Role: role.Other, Reason: role.DrawnByLot}, 'X': {Role: role.Other, Reason: role.NoDecision},
-		}[l])
+		}[l]
+		one.N = 1
+		list = append(list, one)
 	}
 
 	return list
@@ -62,7 +64,7 @@ func TestMedian_IsHeldInHalfOfTheDecisions(t *testing.T) {
 
 func TestMedian_HasRangeAndDistribution(t *testing.T) {
 	t.Parallel()
-	got := role.Median(append(decisions("DCCNXXL"), role.Weighted{Role: role.Other, Reason: role.Erased}), 0)
+	got := role.Median(append(decisions("DCCNXXL"), role.Tally{Role: role.Other, Reason: role.Erased, N: 1}), 0)
 	if got.Best != role.Decisive || got.Worst != role.None || got.Role != role.Consultative {
 		t.Errorf("got %s between %s and %s, want consultative between none and decisive", got.Role, got.Worst, got.Best)
 	}
@@ -74,23 +76,23 @@ func TestMedian_HasRangeAndDistribution(t *testing.T) {
 	}
 }
 
-func TestMedian_UsesWeights(t *testing.T) {
+func TestMedian_CountsEachDecisionOfATally(t *testing.T) {
 	t.Parallel()
 
 	list := decisions("DNNN")
-	list[0].Weight = 3
+	list[0].N = 3
 	if got := role.Median(list, 0).Role; got != role.Decisive {
 		t.Errorf("Median with 3 of 6 decisive = %s, want decisive", got)
 	}
 
-	list[0].Weight = 2
+	list[0].N = 2
 	if got := role.Median(list, 0).Role; got != role.None {
 		t.Errorf("Median with 2 of 5 decisive = %s, want none", got)
 	}
 
-	list[0].Weight, list[1].Weight = math.MaxUint64, math.MaxUint64
+	list[0].N, list[1].N = math.MaxInt32, math.MaxInt32
 	if got := role.Median(list, 0).Role; got != role.None {
-		t.Errorf("Median with just under half of a huge weight = %s, want none", got)
+		t.Errorf("Median with just under half of a huge number = %s, want none", got)
 	}
 }
 
@@ -100,9 +102,9 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 
 	kinds := decisions("DCNLX")
 	rapid.Check(t, func(t *rapid.T) {
-		list := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) role.Weighted {
+		list := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) role.Tally {
 			d := rapid.SampledFrom(kinds).Draw(t, "decision")
-			d.Weight = rapid.Uint64Range(0, 3).Draw(t, "weight")
+			d.N = rapid.IntRange(0, 3).Draw(t, "n")
 			return d
 		}), 0, 9).Draw(t, "decisions")
 
@@ -112,7 +114,7 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 				if d.Reason == role.NoDecision {
 					continue
 				}
-				w := int64(max(d.Weight, 1))
+				w := int64(d.N)
 				total += w
 				if slices.Contains(roles, d.Role) {
 					part += w

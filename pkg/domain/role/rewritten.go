@@ -39,7 +39,7 @@ func (c *Case) UnderOriginalRule() *Case {
 
 func (c *Case) withDecision(d *decision.State) *Case {
 	return &Case{
-		Decision: d, Contributions: c.Contributions, Replies: c.Replies, ProposedBy: c.ProposedBy, ProposedSeq: c.ProposedSeq,
+		Decision: d, Contributions: c.Contributions, Replies: c.Replies, ProposedBy: c.ProposedBy,
 		Participants: c.Participants, AsOf: c.AsOf, Erased: c.Erased, DrawnByLot: c.DrawnByLot, OnlyRoles: c.OnlyRoles,
 		Turns: c.Turns, Activities: c.Activities,
 	}

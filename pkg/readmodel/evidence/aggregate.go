@@ -25,23 +25,34 @@ type Aggregate struct {
 // decisions. Each line gives their role in one decision. key labels the result. One usable decision is enough
 // for a median.
 func Summarize(key string, lines []Line) Aggregate {
-	weighted := make([]role.Weighted, len(lines))
-	reasons := map[role.Reason]int{}
+	tallies := make([]role.Tally, len(lines))
 	for i, line := range lines {
-		if isUsable := !line.Reason.Excludes(); isUsable {
-			reasons[line.Reason]++
-		}
-		weighted[i] = role.Weighted{Role: line.Role, Reason: line.Reason}
+		tallies[i] = role.Tally{Role: line.Role, Reason: line.Reason, N: 1}
 	}
 
 	const minIncluded = 1
-	medianSummary := role.Median(weighted, minIncluded)
-	return Aggregate{
-		Key: key, Summary: medianSummary, TooFew: medianSummary.Included < minIncluded,
-		Reasons:       reasons,
-		BestDecision:  latestDecision(lines, medianSummary.Best),
-		WorstDecision: latestDecision(lines, medianSummary.Worst),
+	result := OverTallies(key, tallies, minIncluded)
+	result.BestDecision, result.WorstDecision = latestDecision(lines, result.Best), latestDecision(lines, result.Worst)
+	return result
+}
+
+// OverTallies computes the median of the roles (none < consultative < decisive), given how many decisions had each
+// role. key only labels the result, which lists no decision ids. With fewer than minIncluded usable decisions, the role
+// is Other; 0 selects the default minimum.
+func OverTallies(key string, tallies []role.Tally, minIncluded int) Aggregate {
+	if minIncluded <= 0 {
+		minIncluded = role.LeastIncluded
 	}
+
+	result := Aggregate{Key: key, Summary: role.Median(tallies, minIncluded), Reasons: map[role.Reason]int{}}
+	result.TooFew = result.Included < minIncluded
+	for _, t := range tallies {
+		if t.N > 0 && !t.Reason.Excludes() {
+			result.Reasons[t.Reason] += t.N
+		}
+	}
+
+	return result
 }
 
 // latestDecision returns the latest decision in which a person or group had the wanted role, as "workspace/id", or "".

@@ -28,12 +28,12 @@ func (c *RoleCount) add(r role.Role) {
 func (c RoleCount) Cases() int { return c.Decisive + c.Consultative + c.None + c.Other }
 
 // Tallies returns one Tally for each role that has at least one case.
-func (c RoleCount) Tallies() []Tally {
-	tallies := []Tally{
+func (c RoleCount) Tallies() []role.Tally {
+	tallies := []role.Tally{
 		{Role: role.Decisive, N: c.Decisive}, {Role: role.Consultative, N: c.Consultative},
 		{Role: role.None, N: c.None}, {Role: role.Other, N: c.Other},
 	}
-	return slices.DeleteFunc(tallies, func(t Tally) bool { return t.N == 0 })
+	return slices.DeleteFunc(tallies, func(t role.Tally) bool { return t.N == 0 })
 }
 
 // Median returns the middle role in the order none < consultative < decisive, or "" if fewer than 3 roles were counted.

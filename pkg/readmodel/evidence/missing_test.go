@@ -62,7 +62,7 @@ func TestPeopleWithoutConstituencyMayBeUsers(t *testing.T) {
 
 func TestOnlyUnknownParticipantsWidenTheBounds(t *testing.T) {
 	t.Parallel()
-	a := evidence.OverTallies("", []evidence.Tally{{Role: role.Decisive, N: 2}, {Role: role.Consultative, N: 1}, {Role: role.None, N: 3}, {Role: role.Other, Reason: role.CapacityUndeclared, N: 2}, {Role: role.Other, Reason: role.NoDecision, N: 5}}, 0)
+	a := evidence.OverTallies("", []role.Tally{{Role: role.Decisive, N: 2}, {Role: role.Consultative, N: 1}, {Role: role.None, N: 3}, {Role: role.Other, Reason: role.CapacityUndeclared, N: 2}, {Role: role.Other, Reason: role.NoDecision, N: 5}}, 0)
 	if a.Role != role.Consultative || a.Missing() != 2 {
 		t.Errorf("got %+v, want consultative, with 2 missing", a)
 	}
@@ -79,14 +79,14 @@ func TestBoundsCoverEveryMissingDecision(t *testing.T) {
 		allRoles := []role.Role{role.None, role.Consultative, role.Decisive}
 		roles := rapid.SliceOfN(rapid.SampledFrom(allRoles), 1, 9).Draw(t, "known")
 		missing := rapid.SliceOfN(rapid.SampledFrom(allRoles), 0, 9).Draw(t, "missing")
-		var recorded, actual []evidence.Tally
+		var recorded, actual []role.Tally
 
 		for _, r := range roles {
-			recorded, actual = append(recorded, evidence.Tally{Role: r, N: 1}), append(actual, evidence.Tally{Role: r, N: 1})
+			recorded, actual = append(recorded, role.Tally{Role: r, N: 1}), append(actual, role.Tally{Role: r, N: 1})
 		}
 
 		for _, r := range missing {
-			recorded, actual = append(recorded, evidence.Tally{Role: role.Other, Reason: role.CapacityUndeclared, N: 1}), append(actual, evidence.Tally{Role: r, N: 1})
+			recorded, actual = append(recorded, role.Tally{Role: role.Other, Reason: role.CapacityUndeclared, N: 1}), append(actual, role.Tally{Role: r, N: 1})
 		}
 
 		a, b := evidence.OverTallies("", recorded, 1), evidence.OverTallies("", actual, 1)
@@ -100,7 +100,7 @@ func TestBoundsCoverEveryMissingDecision(t *testing.T) {
 
 func TestPlanningWithoutKnownParticipantsIsMissing(t *testing.T) {
 	t.Parallel()
-	unknown := []evidence.Tally{{Role: role.Other, Reason: role.CapacityUndeclared, N: 3}}
+	unknown := []role.Tally{{Role: role.Other, Reason: role.CapacityUndeclared, N: 3}}
 	table, err := evidence.Table3([]evidence.Department{{Met: true, Planning: unknown}, {Met: true}, {}}, 0, 0)
 	if err != nil {
 		t.Fatal(err)

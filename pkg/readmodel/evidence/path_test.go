@@ -185,7 +185,7 @@ func TestRefusedAndIgnoredItemsStopBeforeTheDiscussion(t *testing.T) {
 func TestNoDecisionOnPlanningIsMissingAndNoSample(t *testing.T) {
 	t.Parallel()
 
-	decisive := evidence.Department{Met: true, Planning: []evidence.Tally{{Role: role.Decisive, N: 3}}}
+	decisive := evidence.Department{Met: true, Planning: []role.Tally{{Role: role.Decisive, N: 3}}}
 	withoutPlanning := evidence.Department{Met: true}
 	type result struct {
 		Other      evidence.Share

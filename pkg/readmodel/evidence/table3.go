@@ -30,7 +30,7 @@ type Department struct {
 	// not say which stakeholder group they belong to.
 	Unsaid bool
 	// Planning says how often service users had each role in the decisions on the department's plans.
-	Planning []Tally
+	Planning []role.Tally
 	// PlansWord is the word of its row of plans. If it is empty, the answer is neither unconfirmed nor questioned.
 	PlansWord RowWord
 	// Tools is true if the department used a tool for involving service users: a focus group or a questionnaire.

@@ -197,7 +197,7 @@ func TestTable3_CountsUnconfirmedAndQuestionedRowsApart(t *testing.T) {
 	t.Parallel()
 
 	department := func(id string, r role.Role, word evidence.RowWord) evidence.Department {
-		return evidence.Department{Workspace: id, Planning: []evidence.Tally{{Role: r, Reason: role.Agreed, N: 3}}, PlansWord: word}
+		return evidence.Department{Workspace: id, Planning: []role.Tally{{Role: r, Reason: role.Agreed, N: 3}}, PlansWord: word}
 	}
 	table, err := evidence.Table3([]evidence.Department{
 		department("confirmed", role.Decisive, evidence.WordDecisive),

@@ -112,7 +112,7 @@ func readLatestDecisionTimes(ctx context.Context, ws *store.Workspace, groupCode
 // count returns the number of decisions for each role and reason. It reads whole months from the table "tally", which
 // has precomputed counts. For the partial months at both ends of the period it counts rows of the table "ledger", which
 // has one row per decision and stakeholder group (column "who").
-func (c *countQuery) count(ctx context.Context) ([]evidence.Tally, error) {
+func (c *countQuery) count(ctx context.Context) ([]role.Tally, error) {
 	if len(c.initiatives) == 0 || c.from >= c.to {
 		return nil, nil
 	}
@@ -127,7 +127,7 @@ func (c *countQuery) count(ctx context.Context) ([]evidence.Tally, error) {
 		WHERE who = ? AND `+initiativeCondition+` AND month >= ? AND month < ?`, c.stakeholders, firstMonth, endMonth)
 	for _, partial := range partialMonths {
 		if err == nil && partial.from < partial.to {
-			var partialCounts []evidence.Tally
+			var partialCounts []role.Tally
 			partialCounts, err = c.runGrouped(ctx, `SELECT role, reason, count(*) FROM ledger
 				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, c.stakeholders, partial.from, partial.to)
 			counts = slices.Concat(counts, partialCounts) // append would change the cached slice
@@ -157,14 +157,14 @@ func (c *countQuery) splitIntoMonths() (firstMonth, endMonth int64, partialMonth
 
 // runGrouped appends c's filter and a GROUP BY clause to query, runs it, and caches the result. query must select the
 // role, the reason and a count.
-func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) ([]evidence.Tally, error) {
+func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) ([]role.Tally, error) {
 	filter, filterArgs := c.filterSQL()
 	query += filter + " GROUP BY 1, 2"
 	args = append(args, filterArgs...)
 
-	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]evidence.Tally, error) {
+	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]role.Tally, error) {
 		statement := sqlq.On(ctx, c.ws.DB).Query(query, args...)
-		var row evidence.Tally
+		var row role.Tally
 		return sqlq.Select(statement, &row, &row.Role, &row.Reason, &row.N)
 	})
 }

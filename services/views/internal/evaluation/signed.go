@@ -22,7 +22,7 @@ type signedDepartment struct {
 // roleCount is the number of a quarter's decisions with one role and reason.
 type roleCount struct {
 	year uint32
-	evidence.Tally
+	role.Tally
 }
 
 func (s *selection) newSignedDepartment(file *regioninbox.Department, excerpt regioninbox.Excerpt) *signedDepartment {
@@ -35,7 +35,7 @@ func (s *selection) newSignedDepartment(file *regioninbox.Department, excerpt re
 
 			d.counts = append(d.counts, roleCount{
 				year:  quarter.Year,
-				Tally: evidence.Tally{Role: role.Role(tally.Role), Reason: role.Reason(tally.Reason), N: int(tally.N)},
+				Tally: role.Tally{Role: role.Role(tally.Role), Reason: role.Reason(tally.Reason), N: int(tally.N)},
 			})
 		}
 	}
@@ -43,7 +43,7 @@ func (s *selection) newSignedDepartment(file *regioninbox.Department, excerpt re
 }
 
 func (d *signedDepartment) summary() evidence.Aggregate {
-	var tallies []evidence.Tally
+	var tallies []role.Tally
 	for _, count := range d.counts {
 		tallies = append(tallies, count.Tally)
 	}

@@ -16,7 +16,7 @@ import (
 const matterPlans = eventv1.Matter_MATTER_PLANS
 
 // plansAnswer returns the roles in the row of plans, and the row's word.
-func (s *selection) plansAnswer(ctx context.Context, d department) ([]evidence.Tally, evidence.RowWord, error) {
+func (s *selection) plansAnswer(ctx context.Context, d department) ([]role.Tally, evidence.RowWord, error) {
 	if d.signed != nil {
 		return d.signed.plansTallies(), d.signed.plansWord(), nil
 	}
@@ -31,14 +31,14 @@ func (s *selection) plansAnswer(ctx context.Context, d department) ([]evidence.T
 }
 
 // plansTallies counts the decisions of planning groups if the file has no matters.
-func (d *signedDepartment) plansTallies() (tallies []evidence.Tally) {
+func (d *signedDepartment) plansTallies() (tallies []role.Tally) {
 	hasMatters := slices.ContainsFunc(d.file.Detail.Views[0].Years, func(year *apiv1.SignedYear) bool {
 		return year.Headline.GetFirstPage() != nil
 	})
 	for _, quarter := range d.Quarters {
 		for _, t := range quarter.Tallies {
 			if t.Matter == matterPlans || !hasMatters && t.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING {
-				tallies = append(tallies, evidence.Tally{Role: role.Role(t.Role), Reason: role.Reason(t.Reason), N: int(t.N)})
+				tallies = append(tallies, role.Tally{Role: role.Role(t.Role), Reason: role.Reason(t.Reason), N: int(t.N)})
 			}
 		}
 	}

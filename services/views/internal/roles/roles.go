@@ -226,13 +226,11 @@ func (q *Queries) summarise(
 	resp := &apiv1.SummariseRolesResponse{Rules: list.Rules, AsOf: list.AsOf, KnownAt: list.KnownAt}
 	for _, usersDefinition := range []string{evidence.Strict, evidence.Broad} {
 		summary := &apiv1.RoleSummary{Who: usersDefinition}
-		var roles []role.Weighted
+		var roles []role.Tally
 		for _, d := range list.Decisions {
 			for _, judgement := range d.Roles {
 				if judgement.Who == usersDefinition {
-					roles = append(roles, role.Weighted{
-						Role: role.Role(judgement.Role), Reason: role.Reason(judgement.Reason), Weight: 1,
-					})
+					roles = append(roles, role.Tally{Role: role.Role(judgement.Role), Reason: role.Reason(judgement.Reason), N: 1})
 					summary.Decisions = append(summary.Decisions, d.Initiative+":"+d.Session+":"+d.Id)
 				}
 			}
