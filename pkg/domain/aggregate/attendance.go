@@ -153,8 +153,7 @@ type presenceCorrection struct {
 func newPresenceCorrection(
 	meeting *Aggregate, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load, now time.Time,
 ) (*presenceCorrection, error) {
-	groupKey, _ := meeting.InitiativeKey()
-	group, groupErr := load(groupKey)
+	group, groupErr := load(meeting.groupKey())
 	mark, markErr := afterClose(meeting, cmd, load, now)
 	if err := cmp.Or(groupErr, markErr); err != nil {
 		return nil, err

@@ -46,8 +46,7 @@ func addAbsentAuthors(vote *Aggregate, itemID string, load Load) (events []proto
 		return nil, nil
 	}
 
-	groupKey, _ := vote.InitiativeKey()
-	group, err := load(groupKey)
+	group, err := load(vote.groupKey())
 	if err != nil {
 		return nil, err
 	}

@@ -332,7 +332,7 @@ func keysOfOthers(target Key, cmd *commandv1.Command, load Load) ([]Key, error) 
 		*commandv1.Command_CountAgreementAnswers:
 		return []Key{target.sessionKey()}, nil
 	case *commandv1.Command_TakeBackOutcome:
-		groupKey, _ := target.InitiativeKey()
+		groupKey := target.groupKey()
 		return []Key{groupKey}, nil
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
@@ -344,7 +344,7 @@ func keysOfOthers(target Key, cmd *commandv1.Command, load Load) ([]Key, error) 
 			keysWithin(target, Session, []string{reportingSession(cmd)})...), nil
 	case *commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep:
 		keys := keysWithin(target, Session, []string{reportingSession(cmd)})
-		if groupKey, _ := target.InitiativeKey(); mayGiveUpOrResume(cmd) {
+		if groupKey := target.groupKey(); mayGiveUpOrResume(cmd) {
 			keys = append(keys, groupKey)
 		}
 		return keys, nil

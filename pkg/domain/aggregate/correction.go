@@ -72,7 +72,7 @@ func asksTheRoom(vote *decision.State) bool {
 func followCorrection(
 	vote *Aggregate, ownEvents []*eventv1.Event, load Load, at *timestamppb.Timestamp,
 ) (changes []SideEffect, err error) {
-	groupKey, _ := vote.InitiativeKey()
+	groupKey := vote.groupKey()
 	group, err := load(groupKey)
 	if err != nil {
 		return nil, err

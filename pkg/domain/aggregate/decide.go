@@ -83,8 +83,7 @@ func decideInInitiative(
 		return events, markLaterTaskEvents(a, cmd, events, load)
 	}
 
-	initiativeKey, _ := a.InitiativeKey()
-	group, err := load(initiativeKey)
+	group, err := load(a.groupKey())
 	if err != nil {
 		return nil, err
 	}

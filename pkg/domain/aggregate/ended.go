@@ -70,14 +70,8 @@ func checkNothingRuns(group *Aggregate, c *commandv1.EndInitiative, load Load, n
 		}
 		hasPlannedMeeting = hasPlannedMeeting || meeting.Session.Phase == session.Prepared
 
-		for _, key := range voteKeys(meeting) {
-			vote, err := load(key)
-			if err != nil {
-				return err
-			}
-			if vote.Decision.Phase == decision.Open {
-				return decider.Refuse("initiative/end-with-vote")
-			}
+		if err := requireNoOpenVote(meeting, load, decider.Refuse("initiative/end-with-vote")); err != nil {
+			return err
 		}
 	}
 

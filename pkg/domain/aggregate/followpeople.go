@@ -90,8 +90,7 @@ func followPeople(cmd *commandv1.Command, earlier []SideEffect, load Load, now t
 
 // followPeopleIn takes in answered the person who states her side with this command, or "".
 func followPeopleIn(meetingKey Key, answered string, load Load, now time.Time) (changes []SideEffect, err error) {
-	groupKey, _ := meetingKey.InitiativeKey()
-	group, groupErr := load(groupKey)
+	group, groupErr := load(meetingKey.groupKey())
 	meeting, meetingErr := load(meetingKey)
 	if err := cmp.Or(groupErr, meetingErr); err != nil {
 		return nil, err
@@ -143,8 +142,7 @@ func followPeopleIn(meetingKey Key, answered string, load Load, now time.Time) (
 // sidesBeforeFirstOutcome returns the facts that give the attendance the sides which changed before the meeting opened.
 // The outcome takes its sides from the group, and the two must agree.
 func sidesBeforeFirstOutcome(vote *Aggregate, load Load) ([]proto.Message, error) {
-	groupKey, _ := vote.InitiativeKey()
-	group, groupErr := load(groupKey)
+	group, groupErr := load(vote.groupKey())
 	meeting, meetingErr := load(vote.sessionKey())
 	if err := cmp.Or(groupErr, meetingErr); err != nil || len(meeting.Session.Votes) > 0 {
 		return nil, err

@@ -36,7 +36,7 @@ func updateTasksOfOutcome(
 		return nil, nil
 	}
 
-	groupKey, _ := vote.InitiativeKey()
+	groupKey := vote.groupKey()
 	group, err := load(groupKey)
 	if err != nil {
 		return nil, err

@@ -65,8 +65,7 @@ func entriesBeside(meeting *Aggregate, load Load) (times []time.Time, hasOpenVot
 		}
 	}
 
-	groupKey, _ := meeting.InitiativeKey()
-	group, err := load(groupKey)
+	group, err := load(meeting.groupKey())
 	if err != nil {
 		return nil, false, err
 	}

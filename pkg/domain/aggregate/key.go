@@ -71,9 +71,7 @@ func (k Key) checkSameInitiative(other Key) error {
 		return err
 	}
 
-	ownInitiative, _ := k.InitiativeKey()
-	otherInitiative, _ := other.InitiativeKey()
-	if ownInitiative != otherInitiative {
+	if k.groupKey() != other.groupKey() {
 		return decider.Refuse("id/of-another-initiative", "kind", string(k.Kind))
 	}
 
@@ -92,6 +90,12 @@ func (k Key) InitiativeKey() (key Key, ok bool) {
 	}
 	initiativeID, _, _ := strings.Cut(k.ID, ":")
 	return Key{Initiative, initiativeID}, true
+}
+
+// groupKey is InitiativeKey for a key that is known to lie within an initiative.
+func (k Key) groupKey() Key {
+	key, _ := k.InitiativeKey()
+	return key
 }
 
 // TargetOf returns the workspace and the aggregate that a command addresses. It refuses malformed ids.

@@ -22,7 +22,7 @@ func leaveSessions(
 		}
 
 		if ended.End == eventv1.MembershipEnd_MEMBERSHIP_END_REMOVED {
-			if err := requireNoOpenVote(meeting, load); err != nil {
+			if err := requireNoOpenVote(meeting, load, decider.Refuse("initiative/removal-during-vote")); err != nil {
 				return nil, err
 			}
 		}
@@ -35,14 +35,14 @@ func leaveSessions(
 }
 
 // A member may not be removed during a vote.
-func requireNoOpenVote(meeting *Aggregate, load Load) error {
+func requireNoOpenVote(meeting *Aggregate, load Load, refusal error) error {
 	for _, key := range voteKeys(meeting) {
 		vote, err := load(key)
 		if err != nil {
 			return err
 		}
 		if vote.Decision.Phase == decision.Open {
-			return decider.Refuse("initiative/removal-during-vote")
+			return refusal
 		}
 	}
 

@@ -77,8 +77,7 @@ func compareMinutes(
 		}
 	}
 
-	groupKey, _ := meeting.InitiativeKey()
-	group, err := load(groupKey)
+	group, err := load(meeting.groupKey())
 	if err != nil {
 		return false, false, nil, err
 	}

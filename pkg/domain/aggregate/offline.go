@@ -60,8 +60,7 @@ func asWritten(target *Aggregate, cmd *commandv1.Command, load Load, now time.Ti
 		w.replace(meeting.after(events))
 	}
 
-	groupKey, _ := meeting.InitiativeKey()
-	group, err := load(groupKey)
+	group, err := load(meeting.groupKey())
 	if err == nil && target.Kind != Initiative && group.Initiative.LostMemberAfter(at) {
 		then := group.Clone()
 		then.Initiative.KeepMembersOf(at)

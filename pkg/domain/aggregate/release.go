@@ -114,9 +114,8 @@ func endNeedsConfirmation(meeting *Aggregate, load Load) (bool, error) {
 		return true, nil
 	}
 
-	groupKey, _ := meeting.InitiativeKey()
 	items := keysWithin(meeting.Key, Item, meeting.Session.Items)
-	for _, key := range slices.Concat([]Key{meeting.Key, groupKey}, items, voteKeys(meeting)) {
+	for _, key := range slices.Concat([]Key{meeting.Key, meeting.groupKey()}, items, voteKeys(meeting)) {
 		part, err := load(key)
 		if err != nil {
 			return true, err

@@ -58,7 +58,7 @@ func giveWay(
 		return nil, nil
 	}
 
-	groupKey, _ := vote.InitiativeKey()
+	groupKey := vote.groupKey()
 	group, groupErr := load(groupKey)
 	old, oldErr := predecessor(vote, decision.InPlaceOf(cmd), load)
 	if err := cmp.Or(groupErr, oldErr); err != nil {
@@ -88,7 +88,7 @@ func giveWay(
 
 // standAgain undoes giveWay. The tasks that were added to the successor go with it.
 func standAgain(vote *Aggregate, struck *eventv1.Event, load Load) (changes []SideEffect, err error) {
-	groupKey, _ := vote.InitiativeKey()
+	groupKey := vote.groupKey()
 	group, groupErr := load(groupKey)
 	old, oldErr := predecessor(vote, vote.Decision.InPlaceOf, load)
 	if err := cmp.Or(groupErr, oldErr); err != nil {

@@ -77,7 +77,7 @@ func keepTasks(vote, group *Aggregate, replacement []*eventv1.Event) []*eventv1.
 
 // takeBackTasks also ends the tasks that were dropped before, because their texts often repeat the wording.
 func takeBackTasks(vote *Aggregate, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
-	groupKey, _ := vote.InitiativeKey()
+	groupKey := vote.groupKey()
 	group, err := load(groupKey)
 	if err != nil {
 		return nil, err

@@ -45,23 +45,13 @@ func (r *Row) wasAsked(q *Question) bool {
 	return q.isAskedAfter(r.Answers[q.AskedIf].Options)
 }
 
-// Table is the frequency table of one question.
+// Table has the denominators of the frequency table of one question.
 type Table struct {
 	// Question is the code of the question.
 	Question string
 	// Base is the denominator of the percentages: the number of respondents who answered the question. NotAsked counts
 	// the respondents who were not shown the question, and NotAnswered those who skipped it.
 	Base, NotAsked, NotAnswered int
-	// Options has one row for each of the question's options.
-	Options []TableLine
-}
-
-// TableLine is a row of a frequency table.
-type TableLine struct {
-	Option string
-	// People is the number of respondents who chose the option. Tenths is their share of all who answered the question,
-	// in tenths of a percent: 344 means 34.4%.
-	People, Tenths int
 }
 
 // TenthsOfPercent returns n/base in tenths of a percent, rounded half up. It returns 0 if base is 0.
@@ -83,7 +73,7 @@ func Tables(questions []Question, rows []Row) (tables []Table) {
 			continue
 		}
 
-		table, countByOption := Table{Question: q.Code}, map[string]int{}
+		table := Table{Question: q.Code}
 		for _, r := range rows {
 			given := r.Answers[q.Code]
 			switch {
@@ -93,16 +83,7 @@ func Tables(questions []Question, rows []Row) (tables []Table) {
 				table.NotAnswered++
 			default:
 				table.Base++
-				for _, code := range given.Options {
-					countByOption[code]++
-				}
 			}
-		}
-
-		for _, o := range q.Options {
-			timesChosen := countByOption[o.Code]
-			line := TableLine{Option: o.Code, People: timesChosen, Tenths: TenthsOfPercent(timesChosen, table.Base)}
-			table.Options = append(table.Options, line)
 		}
 
 		tables = append(tables, table)

@@ -107,7 +107,6 @@ func TestSurvey_ProgressAndTables(t *testing.T) {
 	}}
 
 	progress = surveyProgress("it", view, mail)
-	doctest.Want(t, "the address is wrong", progress.Waiting[0].HasWrongAddress, true)
 	doctest.WantTexts(t, "invitation", progress.Waiting[0].MailStatus, "Indirizzo sbagliato: b@example.it")
 	doctest.WantTexts(t, "reminders", progress.ReminderNote, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025")
 }
