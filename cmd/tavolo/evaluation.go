@@ -41,7 +41,7 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		period := c.reportFilter()
 		period.ForOutsiders = true // programs keep the figures that the caller may read
 		filter := &apiv1.ListRoleLedgerRequest{Workspace: c.Workspace, Period: period}
-		data.Evaluation, err = export.Gather(ctx, client.Queries, filter)
+		data.Evaluation, err = export.GatherFor(ctx, client.Queries, filter, "")
 		return err
 	})
 

@@ -21,8 +21,7 @@ import (
 
 // Queries lists the API queries that the commands for roles, reports and exports need.
 type Queries interface {
-	export.SummaryClient
-	export.PeopleTableClient
+	export.Asker
 	GetInitiative(context.Context, *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error)
 	GetFacts(context.Context, *apiv1.GetFactsRequest) (*apiv1.Facts, error)
 	ListPersonRoles(context.Context, *apiv1.ListPersonRolesRequest) (*apiv1.ListPersonRolesResponse, error)

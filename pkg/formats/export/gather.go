@@ -25,22 +25,19 @@ type Asker interface {
 	ListWorkspaces(context.Context, *apiv1.ListWorkspacesRequest) (*apiv1.ListWorkspacesResponse, error)
 	ListRoles(context.Context, *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error)
 	GetDecision(context.Context, *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error)
-}
-
-// Gather fetches all the data of an evaluation export through the API client api. The filter selects decisions by
-// workspace (all if ""), period, initiative, scope, area, stage and kind of session.
-//
-// The comparison with Table 3 of the published national survey describes whole departments. It is therefore left empty
-// if the filter excludes some of their decisions.
-func Gather(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest) (*Evaluation, error) {
-	return GatherFor(ctx, api, filter, "") // "" means all tables
+	ListHeadlines(context.Context, *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error)
+	GetPeopleTable(context.Context, *apiv1.GetPeopleTableRequest) (*apiv1.PeopleTable, error)
 }
 
 // DataPackage asks GatherFor for the tables of a workbook, and for the table of people.
 const DataPackage = "package"
 
 // GatherFor fetches the data for one named table of an evaluation export through the API client api, or for all tables
-// of a workbook if table is "". The filter selects the decisions; see Gather.
+// of a workbook if table is "". The filter selects decisions by workspace (all if ""), period, initiative, scope, area,
+// stage and kind of session.
+//
+// The comparison with Table 3 of the published national survey describes whole departments. It is therefore left empty
+// if the filter excludes some of their decisions.
 func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest, table string) (*Evaluation, error) {
 	period := filter.Period
 	evaluation := &Evaluation{
@@ -164,7 +161,7 @@ func (g *exportLoader) planDepartmentRequests(ctx context.Context) {
 	if slices.ContainsFunc(summaryTables, g.includesTable) {
 		requestCount += len(g.workspaceIDs)
 	}
-	if g.includesMarks() {
+	if g.wantsMarks {
 		requestCount += len(g.workspaceIDs)
 	}
 	g.progress = startProgress(ctx, requestCount)

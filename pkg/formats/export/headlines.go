@@ -17,26 +17,18 @@ import (
 // This file builds the tables of what a department's counts rest on, of its cautions, and of the data from which others
 // can recompute the cautions (docs/rules/figures.md).
 
-// SummaryClient is an API client that can also fetch each department's headline. With any other client, the tables that
-// need headlines stay empty.
-type SummaryClient interface {
-	Asker
-	ListHeadlines(context.Context, *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error)
-}
-
 // summaryTables names the exported tables whose data comes from the departments' summaries (the query ListHeadlines).
 var summaryTables = []string{"departments", "cautions", "votes", "ballots", "matters", "requests", "visits"}
 
 func (g *exportLoader) gatherSummaries(ctx context.Context) error {
-	summaryAPI, ok := g.api.(SummaryClient)
-	if !ok || !slices.ContainsFunc(summaryTables, g.includesTable) || !g.isAboutServiceUsers() {
+	if !slices.ContainsFunc(summaryTables, g.includesTable) || !g.isAboutServiceUsers() {
 		return nil
 	}
 
 	// Fetch one summary per department. Passing g.table, the requested table, means that the query is never skipped.
 	responses, err := perDepartment(g, g.table, func(id string) (*apiv1.ListHeadlinesResponse, error) {
 		workspace, period := g.about(id)
-		return summaryAPI.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
+		return g.api.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
 			Workspace: workspace, Period: period, Initiative: g.filter.Initiative,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
 			WithRows: g.includesTable("votes") && workspace != "",

@@ -15,24 +15,13 @@ import (
 // marksName is the table of people. It is in no workbook, because those get passed on.
 const marksName = "marks"
 
-// PeopleTableClient is an API client that can also read the table of people. With any other client, the table "marks"
-// stays empty.
-type PeopleTableClient interface {
-	GetPeopleTable(context.Context, *apiv1.GetPeopleTableRequest) (*apiv1.PeopleTable, error)
-}
-
-func (g *exportLoader) includesMarks() bool {
-	_, canAsk := g.api.(PeopleTableClient)
-	return canAsk && g.wantsMarks
-}
-
 func (g *exportLoader) gatherMarks(ctx context.Context) (err error) {
-	if !g.includesMarks() {
+	if !g.wantsMarks {
 		return nil
 	}
 
 	g.peopleTables, err = perLocalDepartment(g, marksName, func(workspace string) (*apiv1.PeopleTable, error) {
-		return g.api.(PeopleTableClient).GetPeopleTable(ctx, &apiv1.GetPeopleTableRequest{
+		return g.api.GetPeopleTable(ctx, &apiv1.GetPeopleTableRequest{
 			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
 		})

@@ -10,7 +10,7 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// Queries gives package export access to the API's queries. It implements export.FigureAsker and export.SummaryClient.
+// Queries gives package export access to the API's queries. It implements export.Asker.
 // Each query runs with the rights of the caller in its context.
 type Queries struct{ API *API }
 
