@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -62,8 +63,7 @@ func (l *Log) AppendAll(ctx context.Context, workspace string, commits []Pending
 	}
 
 	lastSeqBySubject := map[string]uint64{} // from the batches already stored
-	for len(items) > 0 {
-		batch := items[:min(len(items), maxBatchCommits)]
+	for batch := range slices.Chunk(items, maxBatchCommits) {
 		batchLastSeq, err := l.appendBatch(ctx, batch, lastSeqBySubject)
 		if err != nil {
 			return lastSeq, err
@@ -73,8 +73,6 @@ func (l *Log) AppendAll(ctx context.Context, workspace string, commits []Pending
 		for i, item := range batch {
 			lastSeqBySubject[item.subject] = seqInBatch(i, len(batch), lastSeq)
 		}
-
-		items = items[len(batch):]
 	}
 
 	return lastSeq, nil
@@ -148,7 +146,7 @@ func (l *Log) prepareBatchItems(workspace string, batch []Pending) ([]batchItem,
 
 		versionBySubject[encoded.subject] = pending.Commit.GetVersion()
 		seenIDs[encoded.id] = true
-		items[i] = batchItem{encodedCommit: encoded, checksLastSeq: !hasSeenAggregate}
+		items[i] = batchItem{encodedCommit: encoded}
 	}
 
 	return items, nil

@@ -74,7 +74,7 @@ func (c *copier) run(ctx context.Context, list *List, path func() string, logger
 		}
 
 		var err error
-		if target, lines := path(), list.linesFrom(0); target != "" && len(lines) > 0 {
+		if target, lines := path(), list.allLines(); target != "" && len(lines) > 0 {
 			err = file.catchUp(target, lines)
 		}
 		if err != nil && !wasFailing {

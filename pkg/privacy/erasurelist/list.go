@@ -196,10 +196,10 @@ func (l *List) NewestTime() time.Time {
 	return time.UnixMicro(l.newest)
 }
 
-func (l *List) linesFrom(index int) []string {
+func (l *List) allLines() []string {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	return slices.Clip(l.lines[index:])
+	return slices.Clip(l.lines)
 }
 
 // IsBehind reports whether the copy at copyPath lacks a line of the list at path. It reads both only if the copy is the
@@ -220,7 +220,7 @@ func IsBehind(copyPath, path string) bool {
 
 // Lacks reports whether another list has a line that l does not.
 func (l *List) Lacks(other *List) bool {
-	lines := other.linesFrom(0)
+	lines := other.allLines()
 
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -229,7 +229,7 @@ func (l *List) Lacks(other *List) bool {
 
 // SaveTo durably adds to the file at path the lines that it lacks. It keeps the file's other intact lines, and drops
 // damaged ones. It creates the file, but not its folder.
-func (l *List) SaveTo(path string) error { return save(path, l.linesFrom(0)) }
+func (l *List) SaveTo(path string) error { return save(path, l.allLines()) }
 
 func save(path string, lines []string) error {
 	content, err := os.ReadFile(path)

@@ -45,7 +45,7 @@ func Open(options Options) (*Writer, error) {
 		return nil, err
 	}
 
-	if lines := w.linesFrom(0); len(lines) > 0 {
+	if lines := w.allLines(); len(lines) > 0 {
 		if err := w.main.catchUp(In(options.Dir), lines); err != nil {
 			return nil, err
 		}
@@ -140,7 +140,7 @@ func (w *Writer) Add(entries ...Entry) error {
 	if err != nil || len(added.lines) == 0 {
 		return err
 	}
-	if err := w.main.catchUp(In(w.options.Dir), append(w.linesFrom(0), added.lines...)); err != nil {
+	if err := w.main.catchUp(In(w.options.Dir), append(w.allLines(), added.lines...)); err != nil {
 		return err
 	}
 

@@ -2,6 +2,7 @@ package publishedcounts
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -65,28 +66,14 @@ func readList(ctx context.Context, path string) ([]*peoplev1.StoredRelease, erro
 		return nil, err
 	}
 
-	all, err := store.all(ctx)
+	query := sqlq.Read(ctx, store.db).Query(`SELECT name, cells FROM release`)
+	all, err := sqlq.Messages(query, func(row *sql.Rows, stored *peoplev1.StoredRelease) error {
+		return row.Scan(&stored.Name, &stored.Cells)
+	})
 	if err = errors.Join(err, store.Close()); err != nil {
 		return nil, fmt.Errorf("read published statistics: %w", err)
 	}
 	return all, nil
-}
-
-func (s *Store) all(ctx context.Context) (all []*peoplev1.StoredRelease, err error) {
-	rows, err := s.db.Read().QueryContext(ctx, `SELECT name, cells FROM release`)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-
-	for rows.Next() {
-		stored := &peoplev1.StoredRelease{}
-		if err := rows.Scan(&stored.Name, &stored.Cells); err != nil {
-			return nil, err
-		}
-		all = append(all, stored)
-	}
-	return all, rows.Err()
 }
 
 // Adopt adds the entries of another list.
