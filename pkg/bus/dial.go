@@ -6,12 +6,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"golang.org/x/mod/semver"
 
 	"tavolo/pkg/domain/decider"
 )
@@ -142,17 +141,7 @@ func CheckServer(nc *nats.Conn) error {
 // checkServerState decodes one server's report of its JetStream state. It fails if the server is too old or does not
 // sync every write. clusterSize is 0 for a single server. Only the cluster's leader reports offlineCount.
 func checkServerState(response []byte) (clusterSize, offlineCount int, err error) {
-	var state struct {
-		Server struct {
-			Version string `json:"ver"`
-		} `json:"server"`
-		Data struct {
-			Config struct {
-				SyncAlways bool `json:"sync_always"`
-			} `json:"config"`
-			Meta clusterState `json:"meta_cluster"`
-		} `json:"data"`
-	}
+	var state serverReport
 	if err := json.Unmarshal(response, &state); err != nil {
 		return 0, 0, fmt.Errorf("%w: failed to decode the NATS server's report on whether it syncs writes to disk",
 			decider.Refuse("bus/sync-unknown"))
@@ -183,32 +172,5 @@ func errServerTooOld(version string) error {
 // versionAtLeast reports whether version is oldest or newer. Versions have the form 2.14.0 or 2.14.0-rc.1; for any
 // other form the result is false.
 func versionAtLeast(version, oldest string) bool {
-	actual, ok := parseVersion(version)
-	if !ok {
-		return false
-	}
-
-	minimum, _ := parseVersion(oldest)
-	if order := slices.Compare(actual[:], minimum[:]); order != 0 {
-		return order > 0
-	}
-
-	return !strings.Contains(version, "-") // a release candidate is older than its release
-}
-
-func parseVersion(version string) (numbers [3]int, ok bool) {
-	version, _, _ = strings.Cut(version, "-")
-	parts := strings.Split(version, ".")
-	if len(parts) != len(numbers) {
-		return numbers, false
-	}
-
-	for i, part := range parts {
-		var err error
-		if numbers[i], err = strconv.Atoi(part); err != nil {
-			return numbers, false
-		}
-	}
-
-	return numbers, true
+	return semver.Canonical("v"+version) == "v"+version && semver.Compare("v"+version, "v"+oldest) >= 0
 }

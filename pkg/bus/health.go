@@ -53,8 +53,14 @@ func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 
 // serverReport is one server's response to a request for its JetStream state.
 type serverReport struct {
-	Server struct{ Name string }
-	Data   struct {
+	Server struct {
+		Name    string
+		Version string `json:"ver"`
+	}
+	Data struct {
+		Config struct {
+			SyncAlways bool `json:"sync_always"`
+		}
 		Meta     clusterState `json:"meta_cluster"`
 		Accounts []struct {
 			Name    string

@@ -222,9 +222,8 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (res
 
 	response, err = handler(ctx, request)
 
-	var refusal *decider.Refusal
-	switch {
-	case err == nil || errors.As(err, &refusal):
+	switch _, isRefusal := errors.AsType[*decider.Refusal](err); {
+	case err == nil || isRefusal:
 		return response, err
 	case errors.Is(err, context.DeadlineExceeded), isCancelled(ctx):
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
