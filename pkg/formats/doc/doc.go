@@ -101,7 +101,7 @@ type Section struct {
 	ID     string
 	Title  Line
 	Blocks []Block
-	// Level is the level of the heading, 2 to 6. SetLevels sets it.
+	// Level is the level of the heading, 2 to 6. A Document sets it when it is written; other pages call SetLevels.
 	Level int
 	// StartsPage applies to the files and the printout of a report.
 	StartsPage bool

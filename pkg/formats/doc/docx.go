@@ -35,23 +35,7 @@ const bulletNumberingID = 1
 // DOCX writes a document as a Word file.
 func DOCX(w io.Writer, loc Locale, document Document) error {
 	file := &docx{officeDocument: newOfficeDocument(loc, document)}
-	if document.IsReport() {
-		writeReport(file, document)
-		return docxFormat.Write(w, file)
-	}
-
-	if document.Paper != nil {
-		for _, line := range document.Paper.Heading {
-			file.paragraph("Letterhead", line, "")
-		}
-	}
-	file.paragraph("Title", document.Title, "")
-
-	if document.Paper == nil {
-		file.paragraph("Subtitle", Plain(document.Kind), "")
-	}
-
-	file.blocks(document.Blocks)
+	writeDocument(file, document)
 	return docxFormat.Write(w, file)
 }
 

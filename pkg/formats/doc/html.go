@@ -139,6 +139,7 @@ var docTemplate = NewTemplate(baseTemplates, "doc.html")
 
 // Render writes the document as a web page.
 func (d Document) Render(w io.Writer, frame Frame) error {
+	SetLevels(d.Blocks, 2)
 	head := Head{Title: PlainText(d.Title), Crumb: d.Crumb, Feed: d.Feed, Renews: d.Renews}
 	head.Script = d.Renews || d.IsReport() || HasCode(d.Blocks)
 	return frame.Write(w, docTemplate, head, d)

@@ -24,6 +24,7 @@ func Markdown(w io.Writer, d Document) error {
 		}
 	}
 
+	SetLevels(d.Blocks, 2)
 	markdownBlocks(&b, d.Blocks)
 	_, err := w.Write(b.Bytes())
 	return err

@@ -33,22 +33,7 @@ type odt struct {
 // ODT writes a document as a LibreOffice file.
 func ODT(w io.Writer, loc Locale, document Document) error {
 	file := &odt{newOfficeDocument(loc, document), &strings.Builder{}, map[string]string{}}
-	if document.IsReport() {
-		writeReport(file, document)
-		return odtFormat.Write(w, file)
-	}
-
-	if document.Paper != nil {
-		for _, line := range document.Paper.Heading {
-			file.paragraph("Letterhead", line)
-		}
-	}
-	file.paragraph("Title", document.Title)
-	if document.Paper == nil {
-		file.paragraph("Subtitle", Plain(document.Kind))
-	}
-
-	file.blocks(document.Blocks)
+	writeDocument(file, document)
 	return odtFormat.Write(w, file)
 }
 
@@ -64,9 +49,7 @@ func (f *odt) blocks(blocks []Block) {
 		case block.Section != nil:
 			level := block.Section.Level - 1 // sections start at level 2 (<h2>), but ODT headings start at 1
 			// In a style name, "_20_" encodes a space.
-			fmt.Fprintf(f.Body, `<text:h text:style-name="Heading_20_%d" text:outline-level="%d">`, level, level)
-			f.line(block.Section.Title)
-			f.Body.WriteString(`</text:h>`)
+			f.reportHeading("Heading_20_"+Itoa(level), level, block.Section.Title)
 			f.blocks(block.Section.Blocks)
 		case block.Fold != nil:
 			f.paragraph("Rest", Plain(block.Fold.Title)) // a collapsible section; its style starts a new page
@@ -80,15 +63,7 @@ func (f *odt) blocks(blocks []Block) {
 			if block.List.Numbered {
 				style = "Numbers"
 			}
-
-			f.Body.WriteString(`<text:list text:style-name="` + style + `">`)
-			for _, line := range block.List.Items {
-				f.Body.WriteString(`<text:list-item>`)
-				f.paragraph("Standard", line)
-				f.Body.WriteString(`</text:list-item>`)
-			}
-
-			f.Body.WriteString(`</text:list>`)
+			f.list(style, "Standard", block.List.Items)
 		case block.AreOutcomes:
 			f.labelled("Outcome", block.Facts)
 			continue

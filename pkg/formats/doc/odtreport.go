@@ -10,11 +10,13 @@ func (f *odt) reportHeading(style string, level int, title Line) {
 	f.Body.WriteString(`</text:h>`)
 }
 
-func (f *odt) reportList(items []Line) {
-	f.Body.WriteString(`<text:list text:style-name="Bullets">`)
+func (f *odt) reportList(items []Line) { f.list("Bullets", "ReportText", items) }
+
+func (f *odt) list(style, itemStyle string, items []Line) {
+	f.Body.WriteString(`<text:list text:style-name="` + style + `">`)
 	for _, item := range items {
 		f.Body.WriteString(`<text:list-item>`)
-		f.paragraph("ReportText", item)
+		f.paragraph(itemStyle, item)
 		f.Body.WriteString(`</text:list-item>`)
 	}
 	f.Body.WriteString(`</text:list>`)

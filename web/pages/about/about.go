@@ -27,10 +27,7 @@ var templates embed.FS
 
 func newPage(loc doc.Locale, titleKey, leadKey string, blocks ...doc.Block) doc.Document {
 	lead := doc.Block{Para: &doc.Para{Line: loc.Plain(leadKey), Class: "lead"}}
-	page := doc.Document{Title: loc.Plain(titleKey), Blocks: append([]doc.Block{lead}, blocks...)}
-	doc.SetLevels(page.Blocks, 2)
-
-	return page
+	return doc.Document{Title: loc.Plain(titleKey), Blocks: append([]doc.Block{lead}, blocks...)}
 }
 
 func helpPage(loc doc.Locale) doc.Document {

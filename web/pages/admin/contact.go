@@ -52,11 +52,7 @@ func loadContactPage(r *site.Request, _ forms.Viewer) (site.FormPage, error) {
 				return nil
 			}
 
-			command := &commandv1.PublishContact{Workspace: r.Workspace()}
-			if form.Text != "" {
-				command.Contact = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: form.Text}}
-			}
-			return command
+			return &commandv1.PublishContact{Workspace: r.Workspace(), Contact: rpc.ClearText(form.Text)}
 		},
 	}, err
 }

@@ -76,7 +76,6 @@ func showFiguresPage(r *site.Request, status int, page figuresPage) (err error) 
 	}
 
 	page.publicKey = r.Files.SigningKey.Public()
-	r.Writer.Header().Set("Cache-Control", "no-store")
 	return r.Show(status, page.build(r.Locale()))
 }
 

@@ -55,7 +55,6 @@ func evaluatorsPage(loc doc.Locale, input EvaluatorsInput) doc.Document {
 	}
 
 	document.Add(loc.Note("page/readers-kept"))
-	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 

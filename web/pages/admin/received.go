@@ -154,7 +154,6 @@ func showReceivedPage(r *site.Request, status int, page receivedPage) error {
 	}
 
 	page.files = list.Files
-	r.Writer.Header().Set("Cache-Control", "no-store")
 	return r.Show(status, page.build(r.Locale()))
 }
 

@@ -38,7 +38,6 @@ func eventLogPage(loc doc.Locale, department *apiv1.WorkspaceView, checkpoint *l
 
 	downloadLink := doc.Line{loc.Link("page/record-file", "/v1/workspaces/"+department.GetId()+"/export/history.txt")}
 	document.Add(loc.Section("check", "page/record-check", loc.Paragraph("page/record-how"), doc.Paragraph(downloadLink)))
-	doc.SetLevels(document.Blocks, 2)
 
 	return document
 }

@@ -51,7 +51,6 @@ func renderAccessRights(r *site.Request, status int, input RightsInput) error {
 
 	input.Rights, input.Tokens, input.Invitations = rights.Rights, tokens.Tokens, invitations.Invitations
 	input.Ended, input.ViewerAccount, input.Now = rights.EndedEvaluations, r.Caller().Account, r.Now()
-	r.Writer.Header().Set("Cache-Control", "no-store")
 
 	return r.Show(status, rightsPage(r.Locale(), input))
 }

@@ -56,7 +56,6 @@ func statusPage(loc doc.Locale, state health.State) doc.Document {
 	}
 	document.Add(loc.Section("rest", healthyTitleKey, doc.Facts(healthyChecks...)))
 
-	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 

@@ -154,7 +154,6 @@ func showTokensWith(r *site.Request, status int, result tokenFormResult) error {
 	}
 
 	formState := forms.Viewer{Problem: result.problem, RejectedInput: result.rejectedForm, NewCommandID: site.NewFormID}
-	r.Writer.Header().Set("Cache-Control", "no-store")
 
 	return r.Show(status, tokensPage(r.Locale(), formState, department, list.Tokens, result.created, r.Now()))
 }

@@ -53,11 +53,9 @@ func show(r *site.Request) (err error) {
 // cannot answer, which must not keep a reader from the table.
 func loadGroupTitle(r *site.Request, workspace, id string) string {
 	list, _ := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
-	for _, department := range list.GetWorkspaces() {
-		for _, group := range department.Initiatives {
-			if department.Id == workspace && group.Id == id {
-				return group.Title
-			}
+	for _, group := range site.FindDepartment(list, workspace).Initiatives {
+		if group.Id == id {
+			return group.Title
 		}
 	}
 	return ""

@@ -53,11 +53,11 @@ var (
 	})
 )
 
-// changeForm describes one HTML form that changes or disputes a decision: what the form does, what it applies to, a
-// text to quote in it, and the initial content of its text field.
+// changeForm describes one HTML form that changes or disputes a decision: what the form does, what it applies to, and
+// a text to quote in it.
 type changeForm struct {
-	action, subject, quote, initialText string
-	placeholders                        []any // alternating names and values for the title and the button
+	action, subject, quote string
+	placeholders           []any // alternating names and values for the title and the button
 }
 
 func changePage(
@@ -69,7 +69,7 @@ func changePage(
 		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
 	addForm := func(form changeForm) {
-		page.AddForm(loc, reader, form.action, form.subject, form.quote, form.initialText, form.placeholders...)
+		page.AddForm(loc, reader, form.action, form.subject, form.quote, "", form.placeholders...)
 	}
 
 	if reader.Leads {

@@ -50,12 +50,8 @@ func (b Builder) taskRows(workspace string) (rows []doc.Row) {
 		row := doc.Row{
 			Title: cmp.Or(doc.PlainText(doc.UserText(task.Text)), b.title()),
 			Href:  doc.InitiativeAddress(workspace, groupID, "/tasks/"+doc.Itoa(task.Number)),
+			Note:  b.Names(doc.TaskPeople(task)),
 		}
-		var names []string
-		for _, participant := range doc.TaskPeople(task) {
-			names = append(names, b.Name(participant))
-		}
-		row.Note = b.List(names)
 
 		if task.End == eventv1.TaskEnd_TASK_END_DONE {
 			row.Status = b.Status(string(decision.LabelDone))

@@ -78,7 +78,6 @@ func personProofPage(loc doc.Locale, input Input, part people.Part, proof []*api
 		loc.Section("rule", "page/marks-proof-rule", b.Charter()),
 		loc.Section("entries", "page/marks-proof-entries", loc.BulletsOr(entries, "page/why-no-proof")),
 	)
-	doc.SetLevels(page.Blocks, 2)
 	return page
 }
 

@@ -92,10 +92,7 @@ func showRoleExplanations(r *site.Request) error {
 // a person it returns the participant id, a pseudonym. It avoids their short id in judgement.Who, such as "u4", because
 // that often reveals their stakeholder group.
 func roleHolderID(judgement *apiv1.Judgement) string {
-	if judgement.Participant != "" {
-		return judgement.Participant
-	}
-	return judgement.Who
+	return cmp.Or(judgement.Participant, judgement.Who)
 }
 
 func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.WhyResponse) doc.Document {
@@ -136,7 +133,6 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	if len(evidenceTables) > 0 {
 		page.Add(doc.Block{Fold: &doc.Collapsible{Title: loc.Say("page/details-codes"), Blocks: evidenceTables}})
 	}
-	doc.SetLevels(page.Blocks, 2)
 
 	return page
 }

@@ -164,7 +164,7 @@ func buildJointDocumentList(req groupRequest) (doc.Page, error) {
 // versions, so that old but important documents, such as house rules, stay on the first page. If no document is
 // published, it returns only fullList.
 func (s pageState) withPinnedDocuments(fullList section, latestFirst []*apiv1.GroupDocument) []section {
-	publishedDocuments, _ := sortPublishedAndDrafts(latestFirst)
+	publishedDocuments := rankPublished(latestFirst)
 	if len(publishedDocuments) == 0 {
 		return []section{fullList}
 	}
@@ -174,23 +174,16 @@ func (s pageState) withPinnedDocuments(fullList section, latestFirst []*apiv1.Gr
 	return []section{{Title: s.Say("page/group-texts-long-standing"), Rows: pinnedRows}, fullList}
 }
 
-// sortPublishedAndDrafts splits a group's documents into published ones and drafts. Published documents are sorted by
-// their number of versions, highest first, and then by age, oldest first. Drafts keep their order.
+// rankPublished returns a group's published documents, sorted by their number of versions, highest first, and then by
+// age, oldest first.
 //
 // This ranking tends to put the group's house rules first, because they are usually written early and revised often.
-func sortPublishedAndDrafts(latestFirst []*apiv1.GroupDocument) (published, drafts []*apiv1.GroupDocument) {
-	for _, document := range latestFirst {
-		if document.Version == 0 {
-			drafts = append(drafts, document)
-		} else {
-			published = append(published, document)
-		}
-	}
-
+func rankPublished(latestFirst []*apiv1.GroupDocument) []*apiv1.GroupDocument {
+	published := slices.DeleteFunc(slices.Clone(latestFirst), func(d *apiv1.GroupDocument) bool { return d.Version == 0 })
 	slices.Reverse(published) // oldest first; the stable sort keeps this order for ties
 	slices.SortStableFunc(published, func(a, b *apiv1.GroupDocument) int { return cmp.Compare(b.Version, a.Version) })
 
-	return published, drafts
+	return published
 }
 
 func buildQuestionnaireList(req groupRequest) (doc.Page, error) {

@@ -90,11 +90,7 @@ func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 	case task.Participant == s.Me && len(task.Others) == 0:
 		row.Note = s.Say("page/task-yours")
 	default:
-		var names []string
-		for _, id := range doc.TaskPeople(task) {
-			names = append(names, people.Name(id))
-		}
-		row.Note = s.List(names)
+		row.Note = people.Names(doc.TaskPeople(task))
 	}
 
 	switch {

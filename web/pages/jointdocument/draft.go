@@ -117,14 +117,11 @@ func (b *pageBuilder) boldParagraph(key string, pairs ...any) doc.Block {
 
 func (b *pageBuilder) viewerIsParticipant() bool { return b.viewer.Me != "" }
 
-// sectionHeadingLevel is the heading level of a page's sections. Level 1 is the page's title.
-const sectionHeadingLevel = 2
-
 func (b *pageBuilder) build() forms.Page {
 	groupPath := doc.InitiativeAddress(b.viewer.Workspace, b.group.GetInitiative().GetId(), "")
 	backLink := b.Link("page/ask-to-group", groupPath)
 	b.page.After = append(b.page.After, doc.Block{Link: &backLink})
-	doc.SetLevels(b.page.Blocks, sectionHeadingLevel)
+	doc.SetLevels(b.page.Blocks, 2) // heading level 1 is the page's title
 	return b.page
 }
 

@@ -36,7 +36,6 @@ func exportDocument(loc doc.Locale, group *apiv1.InitiativeView, document *apiv1
 		}
 		builder.addBlocks(builder.Section("endorsements", "page/text-endorsements", blocks...))
 	}
-	doc.SetLevels(builder.page.Blocks, sectionHeadingLevel)
 
 	return doc.Document{
 		Kind: builder.page.Kind + " – " + versionName, Title: doc.UserText(document.Title), Blocks: builder.page.Blocks,

@@ -44,11 +44,9 @@ func loadReasonForm(r *site.Request, _ forms.Viewer) (site.FormPage, error) {
 				return nil
 			}
 
-			command := &commandv1.ExplainRequest{Workspace: r.Workspace(), Initiative: groupID(r), Decision: request.Id}
-			if form.Text != "" {
-				command.Reason = rpc.ClearText(form.Text)
+			return &commandv1.ExplainRequest{
+				Workspace: r.Workspace(), Initiative: groupID(r), Decision: request.Id, Reason: rpc.ClearText(form.Text),
 			}
-			return command
 		},
 		Next: draft,
 	}, nil

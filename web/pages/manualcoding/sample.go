@@ -49,6 +49,7 @@ var pageTemplate = doc.NewTemplate(templates, "sample.html")
 
 // Render writes the page.
 func (c JudgingPage) Render(w io.Writer, frame doc.Frame) error {
+	doc.SetLevels(c.Blocks, 2)
 	return frame.Write(w, pageTemplate, doc.Head{Title: c.Kind + ": " + doc.PlainText(c.Title)}, c)
 }
 
@@ -142,7 +143,6 @@ func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSam
 		page.Add(loc.Section("own", "page/coding-own", doc.Bullets(lines)))
 	}
 
-	doc.SetLevels(page.Blocks, 2)
 	return page
 }
 
@@ -204,7 +204,6 @@ func decisionPage(
 		Blocks: append([]doc.Block{sample.decisionLinks(loc)}, sample.describe(loc)...),
 	}}}
 	page.Finish = allJudged
-	doc.SetLevels(page.Blocks, 2)
 
 	return page
 }
@@ -293,7 +292,6 @@ func resultPage(loc doc.Locale, sample DecisionSample, departmentName string) Ju
 		loc.Section("sample", "page/coding-sample", sample.describe(loc)...),
 		loc.Section("method", "page/report-method", loc.Paragraph("page/coding-method")),
 	)
-	doc.SetLevels(page.Blocks, 2)
 
 	return page
 }

@@ -38,7 +38,6 @@ func ownContributionsPage(
 		document.Add(loc.Empty("page/own-words-none"))
 	}
 
-	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 

@@ -59,7 +59,6 @@ func memberListPage(loc doc.Locale, reader forms.Viewer, group *apiv1.Initiative
 	page.Add(loc.OptionalList("former", "page/former-members", formerMembers)...)
 	page.Add(loc.OptionalList("members", "page/current-members", members)...)
 
-	doc.SetLevels(page.Blocks, 2)
 	return page
 }
 

@@ -13,7 +13,7 @@ import (
 
 func buildAnnex(loc doc.Locale, input Input) doc.Document {
 	b := newBuilder(loc, input)
-	document := doc.Document{
+	return doc.Document{
 		Kind: usertext.Isolate(b.groupName()), Title: b.title("page/annex"), Crumb: loc.Say("page/annex"),
 		Blocks: b.annex(),
 		Paper:  &doc.Paper{Heading: b.heading(b.input.Session.GetMinutesFrame().GetLetterhead()), Footer: b.footer()},
@@ -22,9 +22,6 @@ func buildAnnex(loc doc.Locale, input Input) doc.Document {
 			b.fileLink("page/for-word", "annex.docx"), b.fileLink("page/as-odt", "annex.odt"),
 		},
 	}
-
-	doc.SetLevels(document.Blocks, 2)
-	return document
 }
 
 func (b builder) annexFold() doc.Block {

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"slices"
 
 	"tavolo/pkg/formats/doc"
@@ -102,7 +103,7 @@ func lateChangeList(loc doc.Locale, changes []*apiv1.LateChange, session *apiv1.
 		}
 
 		line := doc.Plain(lateSentence(loc, change))
-		if subject := lateSubject(change); subject != "" {
+		if subject := cmp.Or(change.Wording, change.ItemTitle); subject != "" {
 			line = doc.UserText(asSentence(subject)).Add(" ", line...)
 		}
 		if before := change.Before.GetWording(); before != "" && before != change.Wording {
@@ -115,11 +116,4 @@ func lateChangeList(loc doc.Locale, changes []*apiv1.LateChange, session *apiv1.
 		return nil
 	}
 	return []doc.Block{loc.Notice("page/late-changes", "day", loc.Date(session.OpenedAt)), doc.Numbered(lines)}
-}
-
-func lateSubject(change *apiv1.LateChange) string {
-	if change.Wording != "" {
-		return change.Wording
-	}
-	return change.ItemTitle
 }

@@ -67,13 +67,10 @@ func (s Sheet) Render(w io.Writer, frame doc.Frame) error {
 
 // document returns the sheet for a file. Of Later it has only the notes, so that no later step changes the file.
 func (s Sheet) document() doc.Document {
-	document := doc.Document{
+	return doc.Document{
 		Title: s.Title, Paper: &doc.Paper{Heading: s.Heading, Footer: s.Footer},
 		Blocks: slices.Concat(s.Opening, s.Items, s.Outlook, s.Roles, s.Closing, s.laterNotes, s.Annex),
 	}
-
-	doc.SetLevels(document.Blocks, 2)
-	return document
 }
 
 func minutesPage(loc doc.Locale, input Input, withAnnex bool) Sheet {

@@ -69,7 +69,6 @@ func feedsPage(loc doc.Locale, base, natsURL string, offersMail bool) doc.Docume
 		loc.Section("promises", "page/feeds-promises", doc.Bullets(guarantees)),
 	)
 
-	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 

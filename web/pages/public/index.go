@@ -27,7 +27,6 @@ func indexPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Document 
 		document.Add(loc.Empty("page/index-empty"))
 	}
 
-	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 

@@ -14,7 +14,6 @@ import (
 	"tavolo/pkg/formats/doc"
 	"tavolo/pkg/formats/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
@@ -31,12 +30,9 @@ const (
 // questions. With do=files it instead converts the file's responses to a ZIP of data files for download, and stores
 // nothing.
 func importLimeSurvey(r *site.Request) error {
-	group, err := loadGroup(r)
+	group, err := loadGroupForAsking(r)
 	if err != nil {
 		return err
-	}
-	if !facilitates(r) {
-		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
 	}
 	form, file, err := r.ReadUpload(maxUploadBytes, uploadTimeout)
 	if err != nil {

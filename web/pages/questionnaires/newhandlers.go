@@ -24,12 +24,9 @@ import (
 // showNewForm can prefill the form from a saved draft, the published 2025 survey, a list of themes, or an earlier
 // questionnaire, as a query parameter selects.
 func showNewForm(r *site.Request) error {
-	group, err := loadGroup(r)
+	group, err := loadGroupForAsking(r)
 	if err != nil {
 		return err
-	}
-	if !facilitates(r) {
-		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
 	}
 
 	form := r.URL.Query()
@@ -82,12 +79,9 @@ func handleNewForm(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	group, err := loadGroup(r)
+	group, err := loadGroupForAsking(r)
 	if err != nil {
 		return err
-	}
-	if !facilitates(r) {
-		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
 	}
 	if err := checkDraftLength(len(form["text"])); err != nil && form.Get("do") != "discard" {
 		return err

@@ -34,8 +34,6 @@ type NonRespondent struct {
 	Name string
 	// MailStatus describes the delivery state of the email invitation.
 	MailStatus string
-	// HasWrongAddress is true if the mail server reported that the organisation's address does not exist.
-	HasWrongAddress bool
 	// Begun is true if the organisation saved a partial response.
 	Begun bool
 }
@@ -125,7 +123,6 @@ func describeNonRespondent(
 	switch invitation := invitations.Organisations[i]; {
 	case invitation.Wrong:
 		organisation.MailStatus = loc.Say("page/mail-wrong", "address", invitation.Address)
-		organisation.HasWrongAddress = true
 	case invitation.Address == "":
 		organisation.MailStatus = loc.Say("page/mail-stopped")
 	case !recipient.HasCode:

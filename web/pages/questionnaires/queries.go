@@ -4,6 +4,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -78,4 +79,13 @@ func listForRespondent(
 	r *site.Request, request *apiv1.ListQuestionnairesRequest,
 ) (*apiv1.ListQuestionnairesResponse, error) {
 	return rpc.ListQuestionnaires.Unredacted(access.Reader{}.HideSides(r.Context()), r.API, request)
+}
+
+// loadGroupForAsking is loadGroup for the pages on which a facilitator writes a questionnaire.
+func loadGroupForAsking(r *site.Request) (*apiv1.InitiativeView, error) {
+	group, err := loadGroup(r)
+	if err == nil && !facilitates(r) {
+		err = site.NotPermitted(&commandv1.OpenQuestionnaire{})
+	}
+	return group, err
 }

@@ -6,6 +6,7 @@ import (
 	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/forms"
 	"tavolo/web/pages/internal/tabs"
@@ -56,14 +57,10 @@ func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error
 			if caution == nil || form.Act != answerAct {
 				return nil
 			}
-			command := &commandv1.AnswerCaution{
-				Workspace: s.Workspace(), Caution: caution.Code,
+			return &commandv1.AnswerCaution{
+				Workspace: s.Workspace(), Caution: caution.Code, Text: rpc.ClearText(form.Text),
 				From: s.Filter.Period.From, To: s.Filter.Period.To,
 			}
-			if form.Text != "" {
-				command.Text = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: form.Text}}
-			}
-			return command
 		},
 	}, nil
 }

@@ -167,6 +167,5 @@ func inviteEvaluator(s *tabs.Selection) error {
 	}
 
 	form.Link = []doc.Block{s.Locale().Paragraph("page/right-link"), s.Locale().Copyable("link", link)}
-	s.Writer.Header().Set("Cache-Control", "no-store")
 	return renderTerritoryData(s, http.StatusOK, form)
 }

@@ -56,7 +56,6 @@ func (r report) paperDocument(content paper) doc.Document {
 			document.Add(sheets...)
 		}
 	}
-	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 

@@ -18,6 +18,5 @@ func TerritoryOverview(loc doc.Locale, input Input) doc.Document {
 	r := report{loc, input}
 	document := doc.Document{Kind: r.subtitle("page/territory-report"), Title: doc.UserText(input.Name)}
 	document.Add(append(r.dateLines(), r.overviewInTerminal(r.departments())...)...)
-	doc.SetLevels(document.Blocks, 2)
 	return document
 }

@@ -42,7 +42,6 @@ func (r report) groupTitle(id string) string {
 }
 
 func (r report) document(blocks []doc.Block) doc.Document {
-	doc.SetLevels(blocks, 2)
 	return doc.Document{
 		Kind: r.subtitle("page/report"), Title: doc.UserText(export.DepartmentName(r.input.Workspace)),
 		Crumb: r.Say("page/report"), Blocks: blocks,

@@ -167,14 +167,12 @@ func (a entry) command(workspace, link string) proto.Message {
 
 	command := &commandv1.AnswerConfirmation{
 		Workspace: workspace, Decision: a.Decision, Link: link, Confirmed: grants(a.Choice), Due: a.day(), AfterAnswer: a.After,
-		Step: stepOfChoice[a.Choice], WordingSequence: a.Read,
+		Step: stepOfChoice[a.Choice], WordingSequence: a.Read, Reason: rpc.ClearText(a.Reason),
 	}
 	if a.Choice == choicePassedOn {
 		command.OtherBody = rpc.ClearText(a.Body)
 	}
-	if a.Reason != "" {
-		command.Reason = rpc.ClearText(a.Reason)
-	}
+
 	return command
 }
 

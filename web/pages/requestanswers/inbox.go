@@ -25,8 +25,7 @@ type inbox struct {
 	now       time.Time
 	group     *apiv1.InitiativeView
 	// requests are oldest first.
-	requests   []*apiv1.ListedOutcome
-	management *apiv1.ManagementView
+	requests []*apiv1.ListedOutcome
 	// decision is nil on the page of all requests.
 	decision *apiv1.DecisionView
 	// link is the secret with which the reader came, or "" for a member.
@@ -76,7 +75,7 @@ func loadOneAsMember(r *site.Request) (box inbox, err error) {
 		if err != nil {
 			return box, err
 		}
-		box.management, box.isAddressee = list.Management, requeststage.IsAddressedTo(me, request, list.Management)
+		box.isAddressee = requeststage.IsAddressedTo(me, request, list.Management)
 	}
 	if box.isAddressee && requeststage.IsWithManagement(request.Summary) {
 		box.allPath = doc.InitiativeAddress(box.workspace, r.InitiativeOf(id).Initiative, "/requests")
@@ -128,7 +127,7 @@ func openLink(r *site.Request, id string) (inbox, error) {
 	list, err := listRequests(r, id)
 	return inbox{
 		workspace: r.Workspace(), now: r.Now(), link: r.PathValue("link"), isAddressee: true,
-		requests: list.GetOutcomes(), management: list.GetManagement(),
+		requests:      list.GetOutcomes(),
 		linkOpensList: list.GetOfLetter() || decision.IsLinkSecret(r.PathValue("link"), list.GetManagement().GetLinkHash()),
 	}, err
 }

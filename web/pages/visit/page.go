@@ -15,6 +15,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site"
 )
 
 type visitPage struct {
@@ -107,7 +108,7 @@ func groupsPart(summary *feedv1.Summary) (textKey string) {
 	return "page/visit-decided"
 }
 
-func ownVisits(loc doc.Locale, visits []*apiv1.VisitView, newFormID func() string) (listed []ownVisit) {
+func ownVisits(loc doc.Locale, visits []*apiv1.VisitView) (listed []ownVisit) {
 	for _, visit := range visits {
 		lines := []string{loc.Say("page/visit-own-asked", "n", visit.GetAsked())}
 		for _, matter := range decision.Matters() {
@@ -129,7 +130,7 @@ func ownVisits(loc doc.Locale, visits []*apiv1.VisitView, newFormID func() strin
 		} else if visit.Missing == nil {
 			lines = append(lines, loc.Say("page/visit-own-not-without"))
 		}
-		listed = append(listed, ownVisit{Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: newFormID(), Lines: lines})
+		listed = append(listed, ownVisit{Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: site.NewFormID(), Lines: lines})
 	}
 
 	return listed

@@ -55,7 +55,7 @@ func loadPage(r *site.Request, sent url.Values) (*visitPage, error) {
 	}
 
 	page := &visitPage{Department: "/w/" + url.PathEscape(group.Workspace) + "/audit"}
-	page.Visits = ownVisits(r.Locale(), own.Visits, site.NewFormID)
+	page.Visits = ownVisits(r.Locale(), own.Visits)
 
 	visitor, err := r.API.Visitor(r.Context(), r.Caller(), group, today)
 	if err != nil {
