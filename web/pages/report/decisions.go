@@ -21,6 +21,7 @@ type decisionsTab struct {
 	Headline doc.Line
 	// Words are posted to Action, so that they are in no address.
 	Action, Words string
+	Person        string
 	// File is the address of the list as CSV.
 	File     string
 	Notices  []doc.Line
@@ -62,6 +63,7 @@ func showDecisions(s *tabs.Selection) error {
 
 	own := []string{"role", request.Role, "session", request.Session, "of", s.URL.Query().Get("of")}
 	content := r.decisionsTab(request, s.Links.With(own...))
+	content.Person = s.Caller().Account
 	if s.Territory == nil {
 		content.Cautions = r.cautionsFold(r.listCautions(cautionLinks{
 			allCases: cautionsAddress(s.Links, allCases), mayAnswer: s.Administers(),

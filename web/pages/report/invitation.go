@@ -16,9 +16,9 @@ const invitationHours = 7 * 24
 
 // invitation is the form that invites one evaluator to all departments that a territory has on this server.
 type invitation struct {
-	Departments     []string
-	Action, LastDay string
-	Problem         string
+	Departments             []string
+	Action, Person, LastDay string
+	Problem                 string
 	// Passkey says what the browser must do about a passkey before it sends the form again.
 	Passkey string
 	Link    []doc.Block
@@ -26,7 +26,9 @@ type invitation struct {
 
 // newInvitation returns nil unless the caller may invite to each of the departments.
 func newInvitation(s *tabs.Selection) *invitation {
-	form := &invitation{Action: s.Links.Page(tabs.Data), LastDay: italy.Day(s.Now().AddDate(1, 0, 0))}
+	form := &invitation{
+		Action: s.Links.Page(tabs.Data), Person: s.Caller().Account, LastDay: italy.Day(s.Now().AddDate(1, 0, 0)),
+	}
 	for _, department := range s.Territory.Departments {
 		if department.SignedAt != nil {
 			continue

@@ -23,11 +23,11 @@ func newSheet(blocks ...doc.Block) sheet {
 }
 
 // citeButton is the form that stores the table of a page as a citation.
-type citeButton struct{ Action string }
+type citeButton struct{ Action, Person string }
 
 // newCiteButton cites the decisions of a department, or a territory's Table 3.
 func newCiteButton(s *tabs.Selection) *citeButton {
-	return &citeButton{s.Links.ForFiles().At(doc.WorkspaceAddress(s.Workspace(), "/citations"))}
+	return &citeButton{s.Links.ForFiles().At(doc.WorkspaceAddress(s.Workspace(), "/citations")), s.Caller().Account}
 }
 
 // allMattersNote stands beside what the filter by matter cannot narrow.
