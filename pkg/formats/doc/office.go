@@ -171,29 +171,3 @@ var Formats = map[string]Format{
 		return Markdown(w, document)
 	}},
 }
-
-// officeFile is a text document in either format.
-type officeFile interface {
-	reportFile
-	blocks(blocks []Block)
-}
-
-func writeDocument(file officeFile, document Document) {
-	SetLevels(document.Blocks, 2)
-	if document.IsReport() {
-		writeReport(file, document)
-		return
-	}
-
-	if document.Paper != nil {
-		for _, line := range document.Paper.Heading {
-			file.reportParagraph("Letterhead", line)
-		}
-	}
-	file.reportParagraph("Title", document.Title)
-	if document.Paper == nil {
-		file.reportParagraph("Subtitle", Plain(document.Kind))
-	}
-
-	file.blocks(document.Blocks)
-}

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// This file lays out a report once for Word and ODT.
+// This file lays out a report, and the head of any other document, once for Word and ODT.
 
 // reportFile is what the two formats write in their own ways.
 type reportFile interface {
@@ -15,6 +15,32 @@ type reportFile interface {
 	reportList(items []Line)
 	// reportTable draws rules, and repeats its first row on each page, if it has headings.
 	reportTable(style string, widths []int, rows [][]Line, hasHeadings bool)
+}
+
+// officeFile is a text document in either format.
+type officeFile interface {
+	reportFile
+	blocks(blocks []Block)
+}
+
+func writeDocument(file officeFile, document Document) {
+	SetLevels(document.Blocks, 2)
+	if document.IsReport() {
+		writeReport(file, document)
+		return
+	}
+
+	if document.Paper != nil {
+		for _, line := range document.Paper.Heading {
+			file.reportParagraph("Letterhead", line)
+		}
+	}
+	file.reportParagraph("Title", document.Title)
+	if document.Paper == nil {
+		file.reportParagraph("Subtitle", Plain(document.Kind))
+	}
+
+	file.blocks(document.Blocks)
 }
 
 // ReportStyle is a paragraph style. Size is in half-points, and distances are in twentieths of a point.
