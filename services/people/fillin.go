@@ -57,14 +57,15 @@ func FillInAccounts(
 type Lost struct {
 	// Workspace is the only one that is restored, or "".
 	Workspace   string
+	Group       func(workspace, initiative string) bool
 	Participant func(workspace, participant string) bool
 	// Recipient takes the number of a survey's outside recipient, from 1.
 	Recipient func(workspace, survey string, number int) bool
 }
 
-// EndLostSeats ends the lost seats in dir, deletes the lost recipients of surveys, and dates the merges now. It returns
-// how many seats gave access, and can be repeated. The keys of their names and texts stay, because the operator may yet
-// restore a newer record that has them.
+// EndLostSeats ends the lost seats and all access to lost groups in dir, deletes the lost recipients of surveys, and
+// dates the merges now. It returns how many seats gave access, and can be repeated. The keys of their names and texts
+// stay, because the operator may yet restore a newer record that has them.
 func EndLostSeats(ctx context.Context, dir string, lost Lost) (ended int, err error) {
 	db, err := accountdb.OpenStopped(ctx, dir)
 	if err != nil {
@@ -87,7 +88,9 @@ func EndLostSeats(ctx context.Context, dir string, lost Lost) (ended int, err er
 				ended++
 			}
 		}
-		return errors.Join(tx.DeleteLostOrganisations(lost.Recipient), tx.RenewMerges(lost.Workspace))
+		return errors.Join(
+			tx.EndAccessToLostGroups(lost.Group), tx.DeleteLostOrganisations(lost.Recipient), tx.RenewMerges(lost.Workspace),
+		)
 	})
 	return ended, err
 }

@@ -131,6 +131,35 @@ func TestRestore_EndsSeatsThatTheRecordLacks(t *testing.T) {
 	}
 }
 
+func TestRestore_EndsAccessToAGroupThatTheRecordLacks(t *testing.T) {
+	t.Parallel()
+
+	const lost = "cucina"
+	o := beginOperation(t, 1)
+	only := o.hosts[0]
+	found := func() {
+		o.send(o.operator, &commandv1.OpenInitiative{Workspace: DSM, Initiative: lost, Title: ClearText("Cucina")})
+	}
+	toLead := &apiv1.InviteRequest{Workspace: DSM, Initiative: lost, Grant: apiv1.Grant_GRANT_FACILITATE}
+
+	o.backUp()
+	found()
+	lead := o.enterWith(toLead)
+	unused := o.send(o.operator, toLead).(*apiv1.InvitationMade)
+
+	only.front.stop()
+	only.expect(0, "", o.departmentRestore(DSM)...)
+	only.front.start().await(readyText)
+	o.operator = OperatorClient(t, only.front.data)
+	found()
+
+	code, _ := Call(lead.phone, o.base, &apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: lost}, &apiv1.InitiativeView{})
+	ExpectCode(t, "reading the next group with that id", code, "gateway/not-permitted")
+	if code, _ := Call(lead.phone, o.base, &apiv1.EnterRequest{Secret: unused.Secret, Id: NewID()}, &apiv1.MeView{}); code == "" {
+		t.Error("an invitation to the lost group opens the next group with that id")
+	}
+}
+
 func TestRestore_EndsSeatsThatAClusterLacks(t *testing.T) {
 	t.Parallel()
 

@@ -22,14 +22,18 @@ import (
 
 type idInStream struct{ stream, id string }
 
-// recordedSeats has the participants that a record has ever had, and the number of each survey's outside recipients.
+// recordedSeats has the groups and participants that a record has ever had, and the number of each survey's outside recipients.
 type recordedSeats struct {
+	groups       map[idInStream]bool
 	participants map[idInStream]bool
 	recipients   map[idInStream]int
 }
 
 func (seats recordedSeats) add(stream string, commit *eventv1.Commit) {
 	for _, event := range commit.Events {
+		if event.GetInitiativeOpened() != nil {
+			seats.groups[idInStream{stream, commit.AggregateId}] = true
+		}
 		if enrolment := event.GetParticipantEnrolled(); enrolment != nil {
 			seats.participants[idInStream{stream, enrolment.Participant}] = true
 		}
@@ -40,7 +44,9 @@ func (seats recordedSeats) add(stream string, commit *eventv1.Commit) {
 }
 
 func (f *filler) readSeats() (recordedSeats, error) {
-	seats := recordedSeats{participants: map[idInStream]bool{}, recipients: map[idInStream]int{}}
+	seats := recordedSeats{
+		groups: map[idInStream]bool{}, participants: map[idInStream]bool{}, recipients: map[idInStream]int{},
+	}
 	var decodeErr error
 	_, err := natsfiles.Survey(filepath.Join(f.dir, datadir.LogFolder), func(stream string, _ uint64, encoded []byte) {
 		commit := &eventv1.Commit{}
@@ -79,6 +85,9 @@ func (r Restore) endLostSeats(ctx context.Context, staged *filler, keysDir strin
 	isRestored := func(workspace string) bool { return r.workspace == "" || workspace == r.workspace }
 	staged.endedSeats, err = people.EndLostSeats(ctx, keysDir, people.Lost{
 		Workspace: r.workspace,
+		Group: func(workspace, initiative string) bool {
+			return isRestored(workspace) && !recorded.groups[idInStream{eventlog.Stream(workspace), initiative}]
+		},
 		Participant: func(workspace, participant string) bool {
 			return isRestored(workspace) && !recorded.participants[idInStream{eventlog.Stream(workspace), participant}]
 		},

@@ -52,6 +52,51 @@ func (c Conn) EndSeat(seat *peoplev1.Seat) (hadAccess bool, err error) {
 	return hadAccess, c.Exec(`DELETE FROM merged WHERE workspace = ? AND initiative = ? AND ? IN (participant, first)`, where...)
 }
 
+// EndAccessToLostGroups ends the rights, invitations and tokens of the groups that a restored record lacks. They would
+// otherwise open the next group that takes the same id. A block stays.
+func (c Conn) EndAccessToLostGroups(isLost func(workspace, initiative string) bool) error {
+	var group struct{ workspace, initiative string }
+	query := c.Query(`SELECT workspace, initiative FROM membership UNION SELECT workspace, initiative FROM invitation
+		UNION SELECT workspace, initiative FROM token`)
+	groups, err := sqlq.Select(query, &group, &group.workspace, &group.initiative)
+	if err != nil {
+		return err
+	}
+
+	for _, g := range groups {
+		if g.initiative == "" || !isLost(g.workspace, g.initiative) {
+			continue
+		}
+		if err := c.endAccessToGroup(g.workspace, g.initiative); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c Conn) endAccessToGroup(workspace, initiative string) error {
+	const inGroup = `workspace = ?1 AND initiative = ?2`
+	accounts, err := c.Query(`SELECT account FROM membership WHERE may > 0 AND `+inGroup, workspace, initiative).Strings()
+	if err != nil {
+		return err
+	}
+
+	for _, account := range accounts {
+		member, err := c.Membership(account, workspace, initiative)
+		if err != nil {
+			return err
+		}
+		if err := c.DeleteMembership(member); err != nil {
+			return err
+		}
+	}
+
+	return errors.Join(
+		c.Exec(`UPDATE invitation SET revoked = 1, code = NULL WHERE `+inGroup, workspace, initiative),
+		c.Exec(`UPDATE token SET withdrawn = ?3 WHERE withdrawn = 0 AND `+inGroup, workspace, initiative, c.db.Now().Unix()),
+	)
+}
+
 // DeleteLostOrganisations deletes the addresses and codes of the organisations that a restored record lacks.
 func (c Conn) DeleteLostOrganisations(isLost func(workspace, survey string, number int) bool) error {
 	var row struct {

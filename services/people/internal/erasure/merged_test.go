@@ -153,7 +153,8 @@ func TestRequestBeforeARestoreFollowsNoMerge(t *testing.T) {
 			requestErasure(s, requestFor(both[0]))
 
 			s.Stop()
-			OK(people.EndLostSeats(t.Context(), s.Dir, people.Lost{Participant: func(string, string) bool { return false }}))(t)
+			nothing := func(string, string) bool { return false }
+			OK(people.EndLostSeats(t.Context(), s.Dir, people.Lost{Group: nothing, Participant: nothing}))(t)
 			s.Restart()
 			wantDueSeats(s, both[0])
 		})

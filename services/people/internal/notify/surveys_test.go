@@ -63,6 +63,7 @@ func TestRestoreDropsTheAddressesOfLostOrganisations(t *testing.T) {
 	f.Stop()
 
 	OK(people.EndLostSeats(t.Context(), f.Dir, people.Lost{
+		Group:       func(string, string) bool { return false },
 		Participant: func(string, string) bool { return false },
 		Recipient: func(workspace, survey string, number int) bool {
 			return workspace+" "+survey == "ricerca gruppo:q1" && number > 1
