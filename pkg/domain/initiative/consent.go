@@ -152,7 +152,7 @@ func (s *State) consentEvents(
 				return nil, err
 			}
 			member.setConsent(answer, Source{Kind: by})
-		} else if !s.isNewRefusalOfMergedSeat(member.Participant, answer) {
+		} else if !s.isNewRefusalOfMergedSeat(member.Participant, answer, by) {
 			continue
 		}
 		events = append(events, eventv1.NewEvent(at, &eventv1.ConsentStated{

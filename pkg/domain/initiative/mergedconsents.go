@@ -35,25 +35,37 @@ type mergedAnswers struct {
 	before []Consent
 	// refusedSince has each no that its person has given since, even if a yes has followed.
 	refusedSince []Consent
+	// hadSignedIn is false if the seat's person is not known to have had a way to answer herself.
+	hadSignedIn bool
 }
 
 func (m *Member) beforeMerge() *Member { return &Member{Consents: m.merged.before} }
 
-func (m *Member) hasRefusedSinceMerge(code string) bool {
-	return slices.ContainsFunc(m.merged.refusedSince, func(c Consent) bool { return c.Code == code })
+// refusalSinceMerge returns the source of the firmest no that was given during the merge, which is the last that is noted.
+func (m *Member) refusalSinceMerge(code string) Source {
+	for _, refusal := range slices.Backward(m.merged.refusedSince) {
+		if refusal.Code == code {
+			return refusal.Source
+		}
+	}
+	return Source{}
 }
 
 // noteAnswersBeforeMerge does nothing for a seat that is merged already.
 func (s *State) noteAnswersBeforeMerge(participant string) {
 	if seats := s.seatsOf(participant); len(seats) == 1 {
-		seats[0].merged = mergedAnswers{before: slices.Clone(seats[0].Consents)}
+		seat := seats[0]
+		seat.merged = mergedAnswers{before: slices.Clone(seat.Consents), hadSignedIn: seat.signedIn(anyTime)}
 	}
 }
 
 // isNewRefusalOfMergedSeat reports whether a no must be recorded even if it repeats the first seat's answer.
-func (s *State) isNewRefusalOfMergedSeat(participant string, answer *eventv1.ConsentStated) bool {
+func (s *State) isNewRefusalOfMergedSeat(participant string, answer *eventv1.ConsentStated, by SourceKind) bool {
 	ids := s.IDsOf(participant)
-	lacksIt := func(id string) bool { return !s.mustMember(id).hasRefusedSinceMerge(answer.Consent) }
+	lacksIt := func(id string) bool {
+		noted := s.mustMember(id).refusalSinceMerge(answer.Consent).Kind
+		return noted == NotAsked || (noted != OwnAnswer && by == OwnAnswer)
+	}
 	return len(ids) > 1 && !answer.Given && !answer.Unasked && slices.ContainsFunc(ids, lacksIt)
 }
 
@@ -126,10 +138,12 @@ func (s *State) evolveConsent(answer *eventv1.ConsentStated, f decider.Fact) {
 	case change.seq == f.Seq && s.canonicalIDs[change.duplicate] == answer.Participant:
 		source = s.mustMember(change.duplicate).ConsentSource(answer.Consent)
 		source.CarriedFrom = change.duplicate
-	case s.isNewRefusalOfMergedSeat(answer.Participant, answer):
+	case s.isNewRefusalOfMergedSeat(answer.Participant, answer, source.Kind):
 		for _, seat := range s.seatsOf(answer.Participant) {
-			refusal := Consent{Code: answer.Consent, Version: answer.Version}
-			seat.merged.refusedSince = append(slices.Clip(seat.merged.refusedSince), refusal)
+			if seat.refusalSinceMerge(answer.Consent).Kind != OwnAnswer {
+				refusal := Consent{Code: answer.Consent, Version: answer.Version, Source: source}
+				seat.merged.refusedSince = append(slices.Clip(seat.merged.refusedSince), refusal)
+			}
 		}
 		if member.alreadyHas(answer, source.Kind) {
 			return
@@ -139,9 +153,13 @@ func (s *State) evolveConsent(answer *eventv1.ConsentStated, f decider.Fact) {
 }
 
 // sourceAfterSplit returns the source of a refusal that may be another person's. A facilitator can ask again, unless
-// the member had answered herself before the merge, or has herself refused under a seat that is still merged.
+// the member had answered herself before the merge, or may have refused herself under one of her seats.
 func (s *State) sourceAfterSplit(first *Member, code string, at time.Time) Source {
 	for _, seat := range s.seatsOf(first.Participant) {
+		if refusal := seat.refusalSinceMerge(code); refusal.Kind == OwnAnswer && seat.merged.hadSignedIn {
+			return refusal
+		}
+
 		switch source := seat.beforeMerge().ConsentSource(code); {
 		case source.Kind != OwnAnswer:
 			continue

@@ -66,6 +66,8 @@ func (m *Member) SignedInBefore(at time.Time) bool {
 	return m.signedIn(func(when time.Time) bool { return when.Before(at) })
 }
 
+func anyTime(time.Time) bool { return true }
+
 func (m *Member) signedIn(isEarlyEnough func(time.Time) bool) bool {
 	isOwn := func(source Source) bool { return source.Kind == OwnAnswer && isEarlyEnough(source.At) }
 	return m.EnrolledThemselves && isEarlyEnough(m.Since) || isOwn(m.SideSource) ||
@@ -78,7 +80,7 @@ func (s *State) SignedInMembers() (people []string) {
 	for i := range s.Members {
 		member := &s.Members[i]
 		person := &s.Members[s.indexByID[s.CanonicalID(member.Participant)]]
-		if !person.Forgotten && !person.Ending.Ended() && member.signedIn(func(time.Time) bool { return true }) {
+		if !person.Forgotten && !person.Ending.Ended() && member.signedIn(anyTime) {
 			people = append(people, person.Participant)
 		}
 	}
