@@ -86,7 +86,10 @@ func TestErasure_NamesTheDecisionsWhoseEntriesShowTheText(t *testing.T) {
 		"an open meeting has replaced it": {
 			commands{because("a", report("", no)), because("b", report(second, yes))}, []string{viewstest.FirstDecisionID},
 		},
-		"an entry has replaced it": {commands{because("a", report("", no)), because("b", report("", yes))}, nil},
+		"a later entry has replaced it": {
+			commands{because("a", report("", no)), because("b", report("", yes))}, []string{viewstest.FirstDecisionID},
+		},
+		"no entry showed it": {commands{because("a", report("", notYet)), because("b", report("", notYet))}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -3,7 +3,6 @@ package personal
 import (
 	"bytes"
 	"context"
-	"errors"
 	"slices"
 
 	"tavolo/pkg/domain/aggregate"
@@ -193,7 +192,7 @@ func listWordingKeys(
 	return resp, err
 }
 
-// filterByEntryTexts returns the decisions whose last feed entry, or whose next one, shows a text with one of the keys.
+// filterByEntryTexts returns the decisions whose feed entries show a text with one of the keys.
 func filterByEntryTexts(
 	ctx context.Context, ws *store.Workspace, decisionIDs []string, keyIDs [][]byte,
 ) (showing []string, err error) {
@@ -202,19 +201,40 @@ func filterByEntryTexts(
 	}
 
 	for _, id := range decisionIDs {
-		var lastReleased int64
-		err := sqlq.On(ctx, ws.DB).Query(`SELECT coalesce(max(entry.seq), 0) FROM entry JOIN aggregate ON aggregate.id = decision
-			WHERE aggregate.kind = ? AND key = ? AND released > 0`, aggregate.Decision, id).Scan(&lastReleased)
-		published, foldErr := ws.Fold(ctx, aggregate.Key{Kind: aggregate.Decision, ID: id}, lastReleased, nil)
-		latest, loadErr := ws.Get(ctx, aggregate.Decision, id)
-		if err := errors.Join(err, foldErr, loadErr); err != nil {
+		isShown, err := isInEntries(ctx, ws, id, hasKey)
+		if err != nil {
 			return nil, err
 		}
-
-		wasShown := latest.Decision.Phase != decision.Struck && entrycontent.ShowsText(published.Decision, hasKey)
-		if wasShown || entrycontent.ShowsText(latest.Decision, hasKey) {
+		if isShown {
 			showing = append(showing, id)
 		}
 	}
 	return showing, nil
+}
+
+// isInEntries also looks at the decision as it is now, because its next entry may be released before the erasure. It is
+// false for a struck decision, which followers have dropped.
+func isInEntries(ctx context.Context, ws *store.Workspace, id string, matches func(decider.Words) bool) (bool, error) {
+	latest, err := ws.Get(ctx, aggregate.Decision, id)
+	if err != nil || latest.Decision.Phase == decision.Struck {
+		return false, err
+	}
+	if entrycontent.ShowsText(latest.Decision, matches) {
+		return true, nil
+	}
+
+	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq FROM entry JOIN aggregate ON aggregate.id = decision
+		WHERE aggregate.kind = ? AND key = ? AND released > 0`, aggregate.Decision, id)
+	released, err := sqlq.Column[int64](query)
+	if err != nil {
+		return false, err
+	}
+
+	for _, seq := range released {
+		earlier, err := ws.Fold(ctx, latest.Key, seq, nil)
+		if err != nil || entrycontent.ShowsText(earlier.Decision, matches) {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }
