@@ -65,7 +65,12 @@ func (c outcomeChange) compare(vote *Aggregate, events []*eventv1.Event) (_ []*e
 func (c outcomeChange) isLate(outcome *decision.State) bool {
 	isFileAfterClose := c.cmd.GetCorrectDecision() != nil && c.before.Session.Phase == session.Closed
 	return c.room.AfterClose != nil || len(outcome.LateChanges) > 0 || isFileAfterClose ||
-		outcome.FirstSeq < c.before.conduct.releasedSeq
+		c.before.hasClosedSince(outcome)
+}
+
+// hasClosedSince is for a meeting. An end that no one has confirmed is no close.
+func (a *Aggregate) hasClosedSince(outcome *decision.State) bool {
+	return outcome.FirstSeq < a.conduct.releasedSeq
 }
 
 // InFigures returns a decision with the state that decision.InFigures gives it.

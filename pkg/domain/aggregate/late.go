@@ -27,7 +27,7 @@ func notebookOf(target *Aggregate, cmd *commandv1.Command) string {
 		*commandv1.Command_RecordMemberRequest, *commandv1.Command_TakeBackOutcome:
 		return target.sessionKey().ID
 	case *commandv1.Command_StrikeDecision:
-		if c.StrikeDecision.Miscounted {
+		if c.StrikeDecision.Miscounted || strikesLiveOutcome(target, cmd) {
 			return target.sessionKey().ID
 		}
 	case *commandv1.Command_DescribeItem:
@@ -46,6 +46,14 @@ func notebookOf(target *Aggregate, cmd *commandv1.Command) string {
 		}
 	}
 	return reportingSession(cmd)
+}
+
+// strikesLiveOutcome reports whether a command removes an outcome that members saw in their meeting.
+func strikesLiveOutcome(vote *Aggregate, cmd *commandv1.Command) bool {
+	if cmd.GetStrikeDecision() == nil {
+		return false
+	}
+	return vote.Decision.HeldLive() && (vote.Decision.Phase == decision.Closed || vote.Decision.Phase == decision.Asked)
 }
 
 func sessionOfTask(group *Aggregate, number uint32) string {
@@ -118,10 +126,11 @@ func afterClose(target *Aggregate, cmd *commandv1.Command, load Load, now time.T
 	if target.Key != keys[0] {
 		meeting, err = load(keys[0])
 	}
-	if err != nil || meeting.Session.Phase != session.Closed || meeting.Session.MinutesApproved() {
+	if err != nil || meeting.Session.Phase != session.Closed {
 		return nil, err
 	}
-	if wasWrittenIn(meeting, cmd) {
+	staysApproved := meeting.Session.MinutesApproved() && !strikesLiveOutcome(target, cmd)
+	if staysApproved || wasWrittenIn(meeting, cmd) {
 		return nil, nil
 	}
 
@@ -179,6 +188,9 @@ func withLateChange(
 		room = roomForCorrection(room, meeting)
 	}
 	room.AfterClose, room.ClosedAt = mark, meeting.Session.ClosedAt
+	if meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision) {
+		room.Reopened = meeting.ID
+	}
 	if mark != nil && cmd.WrittenIn != "" {
 		room.AnswersUntil = now.AddDate(0, 0, decision.DaysToAnswerLate)
 	}

@@ -116,7 +116,8 @@ func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv
 		return nil, err
 	}
 
-	mark := s.markAfterClose(room, cmp.Or(wanted.cmd.OccurredAt, timestamppb.New(now)))
+	at := cmp.Or(wanted.cmd.OccurredAt, timestamppb.New(now))
+	mark := s.markAfterClose(room, at)
 	then := s.roomOfCorrection(s.roomThen(room, wanted.people), room)
 	s.nameVoters(wanted, room)
 
@@ -150,6 +151,11 @@ func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv
 			return nil, err
 		}
 		recorded = append(recorded, restored...)
+	}
+
+	// A reopened meeting keeps the rules of a running one, but people may have read the earlier words.
+	if mark == nil && room.Reopened != "" && !wanted.keepsWording {
+		mark = &eventv1.AfterClose{Session: room.Reopened, At: at}
 	}
 
 	facts := append(s.stepsToDrop(how), &eventv1.DecisionCorrected{KeepsDisputes: len(s.Disputes) > 0, Restatement: how})
