@@ -141,7 +141,9 @@ func TestExportOfHeldMeetingChangesNothing(t *testing.T) {
 			e.send(e.devices["Ada"], becomesPeerSupporter(e.ids["Ada"]))
 			e.changeGroup()
 
-			before, file := e.sidesAndRoles(notedSession), e.exported(notedSession)
+			before := e.sidesAndRoles(notedSession)
+			forCorrection := &apiv1.ExportMinutesRequest{Workspace: DSM, Session: notedSession, WithLaterChanges: true}
+			file := string(MustCallAs[apiv1.ExportMinutesResponse](marta, forCorrection).File)
 			if e.importFile("sera.json", file).GetCorrection() {
 				t.Error("the unchanged export was recorded as a correction")
 			}

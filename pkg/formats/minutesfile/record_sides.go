@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -101,4 +102,31 @@ func (p *importPlan) changesVotersSide(decisionID string) bool {
 		voter, isVoter := p.baseline.Frozen[decisionID][person.ID]
 		return isVoter && !voter.hasSideOf(person)
 	})
+}
+
+// HasVoterWithTwoSides reports whether a person had another side in a decision than in the attendance or in another
+// decision. A file has one side for each person, so it would give other roles where it is new.
+func (r *Record) HasVoterWithTwoSides() bool {
+	sides := map[string]decision.Capacity{}
+	for _, seat := range r.attendeeSeats() {
+		sides[seat.Participant] = seat.Capacity
+	}
+
+	const includeUnclosed = false
+	for _, d := range r.Decisions {
+		for _, voter := range d.Electors {
+			if !d.isIncluded(includeUnclosed) || voter.Constituency == "" {
+				continue
+			}
+
+			side := decision.Capacity{Constituency: voter.Constituency, EmployedByDepartment: voter.EmployedByDepartment}
+			other := sides[voter.Participant]
+			if other.Constituency == "" {
+				sides[voter.Participant] = side
+			} else if other.Constituency != side.Constituency || other.EmployedByDepartment != side.EmployedByDepartment {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -23,7 +23,7 @@ var Everywhere = Group{}
 
 func (g Group) String() string { return g.Workspace + "/" + g.Initiative }
 
-// Place says where a text is read. The first five are inside the groups that the reader belongs to.
+// Place says where a text is read. The first six are inside the groups that the reader belongs to.
 type Place string
 
 const (
@@ -33,6 +33,8 @@ const (
 	Minutes Place = "minutes"
 	// MinutesFile is an export that can be imported again.
 	MinutesFile Place = "minutes-file"
+	// FileWithoutSides is a minutes file that only another server imports.
+	FileWithoutSides Place = "file-without-sides"
 	// OwnData is a person's download of her own data.
 	OwnData Place = "own-data"
 	// Program is for texts that the program compares or indexes, and shows to no one but their author.
@@ -45,6 +47,8 @@ const (
 	// ReportData is Outside for the figures that a program of the group's own reads, which keep their totals.
 	ReportData Place = "report-data"
 )
+
+func (p Place) isMinutesFile() bool { return p == MinutesFile || p == FileWithoutSides }
 
 func (p Place) isOutside() bool { return p == Outside || p == Addressee || p == ReportData }
 

@@ -24,7 +24,7 @@ func (a Audience) Withholds(text decider.Words, group *initiative.State) bool {
 		return false
 	case group == nil:
 		return true
-	case a.place == MinutesFile:
+	case a.place.isMinutesFile():
 		return group.Refuses(author, initiative.WordsInMinutes)
 	default: // the group has heard a person who was not asked yet
 		return group.SaysNo(author, initiative.WordsInMinutes)
@@ -134,8 +134,8 @@ func hiddenBy(privacy func(participant string) markedtext.Privacy) func(name mar
 }
 
 // SearchesNames reports whether the reader's texts are searched for names without a mark. A MinutesFile is not, because
-// importing it again would write the gaps into the record.
-func (a Audience) SearchesNames() bool { return a.place == Minutes }
+// importing it again would write the gaps into its own group's record.
+func (a Audience) SearchesNames() bool { return a.place == Minutes || a.place == FileWithoutSides }
 
 // ReadsNewNames reports whether a member who has taken another name appears under it where her name has a mark.
 func (a Audience) ReadsNewNames(rule Rule) bool {
@@ -145,7 +145,7 @@ func (a Audience) ReadsNewNames(rule Rule) bool {
 // LosesOutdatedNames reports whether the reader gets a gap at such a mark. The import of a MinutesFile takes the gap for
 // the recorded name, but would count the new name as a correction.
 func (a Audience) LosesOutdatedNames(rule Rule) bool {
-	return rule != AsPassage && a.place == MinutesFile
+	return rule != AsPassage && a.place.isMinutesFile()
 }
 
 // MarkAll also finds the owners of the names that were marked only for outsiders.

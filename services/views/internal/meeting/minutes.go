@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/session"
 	"tavolo/pkg/formats/minutesfile"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -59,6 +60,9 @@ func exportMinutes(
 	build := record.File
 	if req.WithoutCapacities {
 		build = record.FileWithoutSides
+		ctx = audience.In(ctx, audience.FileWithoutSides)
+	} else if !req.WithLaterChanges && record.HasVoterWithTwoSides() {
+		return nil, decider.Refuse("session/two-sides-in-file")
 	}
 
 	var file *minutesfile.File
