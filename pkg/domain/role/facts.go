@@ -34,7 +34,7 @@ func (c *Case) fillFacts(f *roleFacts, party Party) *roleFacts {
 		eligibleVoters: f.eligibleVoters[:0], actualVoters: f.actualVoters[:0], evidenceSeqs: f.evidenceSeqs[:0],
 	}
 
-	presenceCountsAsVote := f.decision.IsAgreement() || f.isUnverifiedConsensus()
+	presenceCountsAsVote := f.decision.IsAgreement() || f.input.isUnverifiedConsensus()
 	for _, id := range party.Members {
 		if c.findElector(id).GetRecused() {
 			f.addFlag("recused")
@@ -105,12 +105,12 @@ func (f *roleFacts) tookPart(participant string) bool {
 	return false
 }
 
-func (f *roleFacts) isUnverifiedConsensus() bool {
-	hasVotes := len(f.decision.Ballots) > 0 || f.decision.ReportedTotals() != nil
-	minutesClaimConsensus := f.decision.DeclaredConsensus() != eventv1.Outcome_OUTCOME_UNSPECIFIED
+func (c *Case) isUnverifiedConsensus() bool {
+	hasVotes := len(c.Decision.Ballots) > 0 || c.Decision.ReportedTotals() != nil
+	minutesClaimConsensus := c.Decision.DeclaredConsensus() != eventv1.Outcome_OUTCOME_UNSPECIFIED
 	isObjection := func(a decision.Act) bool { return decision.IsObjection(a.Kind) }
-	return minutesClaimConsensus && !hasVotes && !f.decision.IsAgreement() &&
-		!slices.ContainsFunc(f.decision.Acts, isObjection)
+	return minutesClaimConsensus && !hasVotes && !c.Decision.IsAgreement() &&
+		!slices.ContainsFunc(c.Decision.Acts, isObjection)
 }
 
 func (f *roleFacts) allErased() bool {
@@ -414,7 +414,7 @@ func (f *roleFacts) decisiveReason() Reason {
 	switch {
 	case f.decision.IsAgreement():
 		return Agreed
-	case f.isUnverifiedConsensus():
+	case f.input.isUnverifiedConsensus():
 		f.addEvidence(f.decision.ClaimedSeq)
 		f.addFlag("consensus_unverified")
 		return OnlySidePresent

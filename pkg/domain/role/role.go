@@ -214,7 +214,7 @@ var Rules = []Rule{
 	{6, "consensus claimed, no assent or call recorded", asRole(Consultative, UnverifiedConsensus),
 		func(f *roleFacts) Reason {
 			return reasonIf(
-				f.isUnverifiedConsensus() && !f.decidedAlone(), UnverifiedConsensus,
+				f.input.isUnverifiedConsensus() && !f.decidedAlone(), UnverifiedConsensus,
 				f.withEvidence(f.decision.ClaimedSeq), f.withFlag("consensus_unverified"),
 			)
 		}},

@@ -84,7 +84,7 @@ func (c *Case) groupParty() Party {
 	switch {
 	case c.Decision.Kind() != decision.KindDecision:
 		return c.partyOf(WholeGroup, everyone)
-	case c.Decision.IsAgreement(), c.factsAbout(Party{}).isUnverifiedConsensus():
+	case c.Decision.IsAgreement(), c.isUnverifiedConsensus():
 		return c.partyOf(Present, everyone)
 	}
 	return c.partyOf(Voters, func(p Participant) bool { return c.poll().Index(p.ID) >= 0 })

@@ -104,6 +104,22 @@ func TestOwnReasonTellsOnlyShownSideOfProxy(t *testing.T) {
 	expect("p1", role.ThroughDelegate)
 }
 
+// OfGroup lists the parties only in the middle of R8, which must not disturb the facts of that rule.
+func TestStoredRoleOfAGroupThatCannotReachItsThreshold(t *testing.T) {
+	t.Parallel()
+
+	electors := entry("u1", "binding_vote", "present: true") + entry("u2", "binding_vote", "present: true") +
+		entry("u3", "binding_vote", "weight: 4, present: false")
+	item := decisionYAML("rule: {method: majority, base: members, tie: chair, chair: u1}", electors,
+		"claimed_consensus: true\nclaimed_outcome: adopted")
+	ledger := record(t, parseMinutes(t, meetingYAML("u1 u2 u3", item)))
+
+	vote, meeting := ledger.of(aggregate.Decision, d1).Decision, ledger.of(aggregate.Session, "csm:s1").Session
+	if stored := role.OfGroup(vote, nil, meeting, recordedAt); stored.Reason != role.TokenVote {
+		t.Errorf("OfGroup = %s, want a token vote", formatRole(stored))
+	}
+}
+
 func TestMembersRolesIgnoreHiddenSides(t *testing.T) {
 	t.Parallel()
 
