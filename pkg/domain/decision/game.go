@@ -197,7 +197,8 @@ func (p *Poll) restrictThreshold(original pollThreshold, keptVoters []int, voted
 //
 //   - A tie of those present or of all members needs everyone's yes or no. So an abstention can defeat a proposal that
 //     the casting vote would have passed against the voter's no.
-//   - If another side is tied, their vote can decide between a rejection and a deferral or a lot.
+//   - If another side is tied, or the rule has a further condition such as a veto, their vote can decide between a
+//     rejection and a deferral or a lot.
 func (p *Poll) TieVariants(voters []int) []*Poll {
 	variant := func(theyAbstain bool) *Poll {
 		changed := *p
@@ -206,7 +207,7 @@ func (p *Poll) TieVariants(voters []int) []*Poll {
 			threshold := &changed.thresholds[k]
 			countsThem := slices.ContainsFunc(voters, func(i int) bool { return threshold.countsVoter[i] })
 			threshold.cannotTie = theyAbstain && countsThem && threshold.base != eventv1.Base_BASE_CAST
-			threshold.tieSuffices = p.defersTieOfOneSide()
+			threshold.tieSuffices = p.defersUnevenTie()
 		}
 		return &changed
 	}
@@ -214,7 +215,7 @@ func (p *Poll) TieVariants(voters []int) []*Poll {
 	switch {
 	case p.hasCastingVoteOfFixedBase():
 		return []*Poll{variant(true)}
-	case p.defersTieOfOneSide():
+	case p.defersUnevenTie():
 		return []*Poll{variant(true), variant(false)}
 	}
 	return nil

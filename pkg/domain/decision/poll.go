@@ -244,7 +244,7 @@ func (p *Poll) DependsOnTurnout() bool {
 		}
 	}
 
-	return slices.Contains(p.hasVeto, true) || p.hasCastingVoteOfFixedBase() || p.defersTieOfOneSide()
+	return slices.Contains(p.hasVeto, true) || p.hasCastingVoteOfFixedBase() || p.defersUnevenTie()
 }
 
 func (p *Poll) hasCastingVoteOfFixedBase() bool {
@@ -252,9 +252,13 @@ func (p *Poll) hasCastingVoteOfFixedBase() bool {
 	return p.rule.GetTie() == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.thresholds, hasFixedBase)
 }
 
-func (p *Poll) defersTieOfOneSide() bool {
+// defersUnevenTie reports whether a voter may be able to turn a rejection into a tie, and yet no tie into an adoption.
+// Under one threshold alone, the opposite ballots turn the first case into the second.
+func (p *Poll) defersUnevenTie() bool {
 	tie := p.rule.GetTie()
-	return len(p.thresholds) > 1 && (tie == eventv1.Tie_TIE_DEFER || tie == eventv1.Tie_TIE_LOT)
+	hasFurtherCondition := len(p.thresholds) > 1 || slices.Contains(p.hasVeto, true) ||
+		p.requiredVoterCount > 0 || p.rule.GetMinMembersFor() > 0
+	return hasFurtherCondition && (tie == eventv1.Tie_TIE_DEFER || tie == eventv1.Tie_TIE_LOT)
 }
 
 // Result is the outcome of a set of ballots under the rule.
