@@ -134,8 +134,10 @@ func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 		}
 	})
 
-	s.reassignCarriedRefusals(s.mustMember(first))
-	s.reassignCarriedRefusals(s.mustMember(e.Participant))
+	if wasMerged := first != e.Participant; wasMerged {
+		s.reassignRefusals(s.mustMember(first))
+		s.reassignRefusals(s.mustMember(e.Participant))
+	}
 }
 
 // editMerges first replaces the maps with copies, because other goroutines may be reading the previous state.

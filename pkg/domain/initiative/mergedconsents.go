@@ -173,10 +173,13 @@ func (s *State) sourceAfterSplit(first *Member, code string, at time.Time) Sourc
 	return Source{Kind: EnteredAnswer, At: at}
 }
 
-// reassignCarriedRefusals follows a split. The refusals that came from a seat that has left stay, with another source.
-func (s *State) reassignCarriedRefusals(first *Member) {
+// reassignRefusals follows a split. The refusals that may have come from a seat that has left stay, with another source.
+func (s *State) reassignRefusals(first *Member) {
 	for i, consent := range first.Consents {
-		if from := consent.Source.CarriedFrom; from != "" && s.CanonicalID(from) != first.Participant {
+		from := consent.Source.CarriedFrom
+		isOfOtherSeat := from != "" && s.CanonicalID(from) != first.Participant
+		isOfEitherSeat := !consent.Given && consent.Source.Kind == OwnAnswer && first.refusalSinceMerge(consent.Code).Kind == OwnAnswer
+		if isOfOtherSeat || isOfEitherSeat {
 			first.Consents[i].Source = s.sourceAfterSplit(first, consent.Code, consent.Source.At)
 		}
 	}

@@ -61,8 +61,9 @@ func TestSplitSeats_LetsAFacilitatorAskOnlyWhoDoesNotAnswerHerself(t *testing.T)
 		When(enterYes("u2")).Then(nameConsent("u2", true))
 
 	joinsOnHerPhone := decidertest.By(&eventv1.Actor{Participant: "u2", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, u2)
-	scenario(t).Given(opened, u1, joinsOnHerPhone, mergedTwo, ownNameConsent("u1", false), split).
-		When(enterYes("u2")).Refused("initiative/consent-of-another")
+	listedAndPhone := scenario(t).Given(opened, u1, joinsOnHerPhone, mergedTwo, ownNameConsent("u1", false), split)
+	listedAndPhone.When(enterYes("u2")).Refused("initiative/consent-of-another")
+	listedAndPhone.When(enterYes("u1")).Then(nameConsent("u1", true))
 
 	restored := decidertest.By(leader, splitAgain, nameConsent("u1", false))
 	scenario(t).Given(opened, u1, u2, ownNameConsent("u1", false), mergedTwo, ownNameConsent("u1", true), restored).
