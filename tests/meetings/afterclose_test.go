@@ -4,25 +4,42 @@ import (
 	"net/http"
 	"testing"
 
+	"google.golang.org/protobuf/proto"
+
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 
-func TestReopeningHidesNoRewording(t *testing.T) {
+func TestReopeningHidesNoChangeOfAnOutcome(t *testing.T) {
 	t.Parallel()
 
-	e := openNotedMeeting(t)
-	end := &commandv1.CloseSession{Workspace: DSM, Session: notedSession}
-	e.send(e.devices["Marta"], e.showOfHands("Andiamo al lago.", "Ada"), end,
-		&commandv1.ReopenSession{Workspace: DSM, Session: notedSession},
-		correcting(e.showOfHands("Restiamo qui.", "Ada")), end)
+	for name, change := range map[string]func(*notedMeeting) proto.Message{
+		"corrected": func(e *notedMeeting) proto.Message { return correcting(e.showOfHands("Restiamo qui.", "Ada")) },
+		"replaced": func(e *notedMeeting) proto.Message {
+			replacement := e.showOfHands("Restiamo qui.", "Ada")
+			replacement.Replace = true
+			return replacement
+		},
+		"struck": func(*notedMeeting) proto.Message {
+			return &commandv1.StrikeDecision{Workspace: DSM, Decision: agreementID(0), Reason: ClearText("Sbagliata")}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 
-	e.devices["Ada"].ExpectPage(notedMinutes+"?lang=it", nil, http.StatusOK, "Restiamo qui.", "Correzioni dopo")
-	changes := e.room(e.devices["Ada"]).LateChanges
-	if len(changes) != 1 || changes[0].Before.GetWording() != "Andiamo al lago." {
-		t.Errorf("late changes = %v, want one with the earlier wording", changes)
+			e := openNotedMeeting(t)
+			end := &commandv1.CloseSession{Workspace: DSM, Session: notedSession}
+			e.send(e.devices["Marta"], e.showOfHands("Andiamo al lago.", "Ada"), end,
+				&commandv1.ReopenSession{Workspace: DSM, Session: notedSession}, change(e), end)
+
+			e.devices["Ada"].ExpectPage(notedMinutes+"?lang=it", nil, http.StatusOK, "dopo l&#39;incontro")
+			changes := e.room(e.devices["Ada"]).LateChanges
+			if len(changes) == 0 || changes[0].Decision != agreementID(0) {
+				t.Errorf("late changes = %v, want that of the outcome", changes)
+			}
+		})
 	}
 }
 

@@ -244,6 +244,7 @@ func decideVoteCommand(
 	}
 	if !meeting.Session.FirstClosedAt.IsZero() && !isImport(cmd) {
 		markAfterReopening(vote.Decision, events)
+		markInReopenedMeeting(vote, meeting, cmd, events, now)
 	}
 	if events, err = completeVoteEvents(vote, meeting, group, cmd, events, load, now); err != nil || !changesOutcome(cmd) {
 		return events, err

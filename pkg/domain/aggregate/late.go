@@ -48,11 +48,12 @@ func notebookOf(target *Aggregate, cmd *commandv1.Command) string {
 	return reportingSession(cmd)
 }
 
-// strikesLiveOutcome reports whether a command removes an outcome that members saw in their meeting.
 func strikesLiveOutcome(vote *Aggregate, cmd *commandv1.Command) bool {
-	if cmd.GetStrikeDecision() == nil {
-		return false
-	}
+	return cmd.GetStrikeDecision() != nil && hasLiveOutcome(vote)
+}
+
+// hasLiveOutcome reports whether a decision has an outcome that was recorded in Tavolo, and not imported.
+func hasLiveOutcome(vote *Aggregate) bool {
 	return vote.Decision.HeldLive() && (vote.Decision.Phase == decision.Closed || vote.Decision.Phase == decision.Asked)
 }
 
@@ -157,6 +158,16 @@ func marked(events []*eventv1.Event, mark *eventv1.AfterClose) []*eventv1.Event 
 	return events
 }
 
+// markInReopenedMeeting marks the events that reword or strike an outcome from before the close. The meeting has the
+// rules of a running one again, but people may have read that outcome.
+func markInReopenedMeeting(vote, meeting *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, now time.Time) {
+	isReopened := meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision)
+	rewords := hasLiveOutcome(vote) && decision.HasWording(cmd)
+	if isReopened && (rewords || strikesLiveOutcome(vote, cmd)) {
+		marked(events, &eventv1.AfterClose{Session: meeting.ID, At: cmp.Or(cmd.OccurredAt, timestamppb.New(now))})
+	}
+}
+
 // markAfterReopening marks the event that gives a decision a new outcome. A correction gives none, but replace strikes
 // the outcome first, and must not lose its mark with that.
 func markAfterReopening(vote *decision.State, events []*eventv1.Event) {
@@ -188,9 +199,6 @@ func withLateChange(
 		room = roomForCorrection(room, meeting)
 	}
 	room.AfterClose, room.ClosedAt = mark, meeting.Session.ClosedAt
-	if meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision) {
-		room.Reopened = meeting.ID
-	}
 	if mark != nil && cmd.WrittenIn != "" {
 		room.AnswersUntil = now.AddDate(0, 0, decision.DaysToAnswerLate)
 	}

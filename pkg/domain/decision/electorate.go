@@ -66,8 +66,6 @@ type Room struct {
 	// AfterClose is set if the command changes an outcome after the meeting closed at ClosedAt.
 	AfterClose *eventv1.AfterClose
 	ClosedAt   time.Time
-	// Reopened is the id of the meeting if it has closed since the outcome was recorded, and is open again.
-	Reopened string
 	// SamePeopleAs is the outcome whose people count in one that is added after the close, or nil.
 	SamePeopleAs *State
 	// WrittenLater and AnswersUntil go into a new outcome. See State.

@@ -116,8 +116,7 @@ func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv
 		return nil, err
 	}
 
-	at := cmp.Or(wanted.cmd.OccurredAt, timestamppb.New(now))
-	mark := s.markAfterClose(room, at)
+	mark := s.markAfterClose(room, cmp.Or(wanted.cmd.OccurredAt, timestamppb.New(now)))
 	then := s.roomOfCorrection(s.roomThen(room, wanted.people), room)
 	s.nameVoters(wanted, room)
 
@@ -151,11 +150,6 @@ func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv
 			return nil, err
 		}
 		recorded = append(recorded, restored...)
-	}
-
-	// A reopened meeting keeps the rules of a running one, but people may have read the earlier words.
-	if mark == nil && room.Reopened != "" && !wanted.keepsWording {
-		mark = &eventv1.AfterClose{Session: room.Reopened, At: at}
 	}
 
 	facts := append(s.stepsToDrop(how), &eventv1.DecisionCorrected{KeepsDisputes: len(s.Disputes) > 0, Restatement: how})
