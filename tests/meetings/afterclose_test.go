@@ -17,10 +17,8 @@ func TestReopeningHidesNoChangeOfAnOutcome(t *testing.T) {
 
 	for name, change := range map[string]func(*notedMeeting) proto.Message{
 		"corrected": func(e *notedMeeting) proto.Message { return correcting(e.showOfHands("Restiamo qui.", "Ada")) },
-		"replaced": func(e *notedMeeting) proto.Message {
-			replacement := e.showOfHands("Restiamo qui.", "Ada")
-			replacement.Replace = true
-			return replacement
+		"taken back": func(*notedMeeting) proto.Message {
+			return &commandv1.TakeBackOutcome{Workspace: DSM, Decision: agreementID(0)}
 		},
 		"struck": func(*notedMeeting) proto.Message {
 			return &commandv1.StrikeDecision{Workspace: DSM, Decision: agreementID(0), Reason: ClearText("Sbagliata")}
@@ -36,8 +34,8 @@ func TestReopeningHidesNoChangeOfAnOutcome(t *testing.T) {
 
 			e.devices["Ada"].ExpectPage(notedMinutes+"?lang=it", nil, http.StatusOK, "dopo l&#39;incontro")
 			changes := e.room(e.devices["Ada"]).LateChanges
-			if len(changes) == 0 || changes[0].Decision != agreementID(0) {
-				t.Errorf("late changes = %v, want that of the outcome", changes)
+			if len(changes) != 1 || changes[0].Before.GetWording() != "Andiamo al lago." {
+				t.Errorf("late changes = %v, want one with the earlier wording", changes)
 			}
 		})
 	}

@@ -34,10 +34,8 @@ func disputeOf(id string) proto.Message {
 	return &commandv1.ContestMinutes{Workspace: "dsm", Decision: id, By: "p1", Text: reason}
 }
 
-func onePersonAsks(replace bool) proto.Message {
-	return &commandv1.RecordMemberRequest{
-		Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason, Corrects: !replace, Replace: replace,
-	}
+func onePersonAsks() proto.Message {
+	return &commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason, Corrects: true}
 }
 
 func inPlaceOfFirst(c *commandv1.RecordAgreement) *commandv1.RecordAgreement {
@@ -95,15 +93,11 @@ func TestEveryWayToCorrectShowsTheChange(t *testing.T) {
 		"a file":               {request, steps{correctionFromFile(false)}, wasRequest},
 		"dated in the meeting": {request, steps{writtenIn(first, 2, decided)}, wasRequest},
 		"reopened, corrects":   {request, steps{reopenEvening, decided}, wasRequest},
-		"reopened, replace":    {request, steps{reopenEvening, replacing(agreement(groupDecides))}, wasRequest},
-		"reopened, anew": {
-			request, steps{reopenEvening, takeBackFirst, activity}, &change{KindBefore: wasRequest.KindBefore, TakenBack: true},
-		},
-		"addressee":   {request, steps{toMunicipality()}, wasRequest},
-		"one person":  {request, steps{onePersonAsks(false)}, wasRequest},
-		"heard first": {told, steps{heard}, &change{KindBefore: eventv1.FormerKind_FORMER_KIND_MANAGEMENT_TOLD}},
-		"matter":      {activity, steps{plan}, &change{Matter: true, MatterBefore: activity.Matter}},
-		"ballot":      {hands([]string{"u1"}), steps{recounting("u2")}, &change{Count: true}},
+		"addressee":            {request, steps{toMunicipality()}, wasRequest},
+		"one person":           {request, steps{onePersonAsks()}, wasRequest},
+		"heard first":          {told, steps{heard}, &change{KindBefore: eventv1.FormerKind_FORMER_KIND_MANAGEMENT_TOLD}},
+		"matter":               {activity, steps{plan}, &change{Matter: true, MatterBefore: activity.Matter}},
+		"ballot":               {hands([]string{"u1"}), steps{recounting("u2")}, &change{Count: true}},
 		"result": {
 			hands([]string{"u1", "u2", "f1"}), steps{recounting("u2")},
 			&change{Count: true, Result: true, OutcomeBefore: eventv1.Outcome_OUTCOME_REJECTED},
@@ -146,7 +140,7 @@ func TestNoWayToCorrectLosesWhatOthersSaid(t *testing.T) {
 	} {
 		agreed := oldEvening(t, append([]proto.Message{agreement(groupDecides)}, sequel...)...)
 		for _, correction := range []proto.Message{
-			correcting(agreement(groupAdvises)), onePersonAsks(false), correctionFromFile(true),
+			correcting(agreement(groupAdvises)), onePersonAsks(), correctionFromFile(true),
 		} {
 			if got := decider.CodeOf(agreed.send(correction)); got != want {
 				t.Errorf("%v is refused with %q, want %s", correction, got, want)
@@ -177,7 +171,36 @@ func TestOnlyRunningMeetingCorrectsItsOwnAnswer(t *testing.T) {
 
 	e.must(closeEvening, reopenEvening)
 	e.try(t, correcting(agreement(groupDecides))).Refused("decision/answer-stays")
-	e.try(t, replacing(agreement(groupDecides))).Refused("decision/answer-stays")
+}
+
+func TestOutcomeRecordedAnewAfterReopeningHidesNoRemoval(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(reopenEvening, takeBackFirst, agreement(groupDecides))
+	if !e.hasFinding(d1, evidence.VoteCancelled) {
+		t.Error("evaluators get no finding for the removed request")
+	}
+
+	e = closedEvening(t, &commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason})
+	e.must(reopenEvening, takeBackFirst, agreement(groupDecides))
+	if !e.hasFinding(d1, evidence.OutcomeChanged) {
+		t.Error("evaluators get no finding for the removed request of one person")
+	}
+}
+
+func TestReopenedMeetingReplacesOnlyItsNewOutcomes(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(reopenEvening)
+	e.try(t, replacing(agreement(groupDecides))).Refused("decision/replace-after-close")
+
+	e = closedEvening(t, secondItem)
+	e.must(reopenEvening, agreement(groupAdvises), replacing(agreement(groupDecides)))
+	if changes := e.decision(d1).LateChanges; len(changes) > 0 {
+		t.Errorf("late changes = %v, want none", changes)
+	}
 }
 
 func TestRequestGetsItsFirstSendingBack(t *testing.T) {
@@ -236,7 +259,7 @@ func TestQuestionedOutcomeStaysInTheFigures(t *testing.T) {
 	t.Parallel()
 
 	counts := func(e evening) bool { return decision.Counts(decision.InFigures(e.decision(d1))) }
-	for _, correction := range [][]proto.Message{{onePersonAsks(false)}, {reopenEvening, onePersonAsks(true)}} {
+	for _, correction := range [][]proto.Message{{onePersonAsks()}, {reopenEvening, onePersonAsks()}} {
 		for _, confirms := range []bool{true, false} {
 			e := closedEvening(t, agreement(groupDecides))
 			e.answersAbout("u1")
@@ -248,7 +271,7 @@ func TestQuestionedOutcomeStaysInTheFigures(t *testing.T) {
 	}
 
 	for recorded, correction := range map[proto.Message]proto.Message{
-		agreement(groupDecides): onePersonAsks(false), hands([]string{"u1"}): inPlaceOfFirst(hands([]string{"u1"})),
+		agreement(groupDecides): onePersonAsks(), hands([]string{"u1"}): inPlaceOfFirst(hands([]string{"u1"})),
 	} {
 		e := closedEvening(t, recorded, disputeOf(d1))
 		if e.must(correction); !counts(e) {

@@ -214,6 +214,7 @@ func decideVoteCommand(
 	err = cmp.Or(
 		decision.CheckMeetingNotEnded(vote.Decision, meeting.Session.Meeting(), cmd),
 		checkOutcomeInMeeting(meeting.Session, cmd),
+		checkReplacement(vote, meeting, cmd),
 		checkTotals(vote, meeting, cmd.GetRecordAgreement(), load),
 	)
 	if err != nil {

@@ -158,13 +158,32 @@ func marked(events []*eventv1.Event, mark *eventv1.AfterClose) []*eventv1.Event 
 	return events
 }
 
-// markInReopenedMeeting marks the events that reword or strike an outcome from before the close. The meeting has the
-// rules of a running one again, but people may have read that outcome.
+// isFromBeforeReopening reports whether people may have read an outcome, although its meeting has the rules of a
+// running one again.
+func isFromBeforeReopening(vote, meeting *Aggregate) bool {
+	return hasLiveOutcome(vote) && meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision)
+}
+
+// checkReplacement keeps replace from destroying a wording from before the close.
+func checkReplacement(vote, meeting *Aggregate, cmd *commandv1.Command) error {
+	if decision.Replaces(cmd) && isFromBeforeReopening(vote, meeting) {
+		return decider.Refuse("decision/replace-after-close")
+	}
+	return nil
+}
+
+// markInReopenedMeeting marks the events that reword or remove an outcome from before the close.
 func markInReopenedMeeting(vote, meeting *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, now time.Time) {
-	isReopened := meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision)
-	rewords := hasLiveOutcome(vote) && decision.HasWording(cmd)
-	if isReopened && (rewords || strikesLiveOutcome(vote, cmd)) {
-		marked(events, &eventv1.AfterClose{Session: meeting.ID, At: cmp.Or(cmd.OccurredAt, timestamppb.New(now))})
+	removes := cmd.GetStrikeDecision() != nil || cmd.GetTakeBackOutcome() != nil
+	if !isFromBeforeReopening(vote, meeting) || (!removes && !decision.HasWording(cmd)) {
+		return
+	}
+
+	mark := &eventv1.AfterClose{Session: meeting.ID, At: cmp.Or(cmd.OccurredAt, timestamppb.New(now))}
+	for _, event := range marked(events, mark) {
+		if struck := event.GetDecisionStruck(); struck != nil {
+			struck.TakenBack = false // it has stood, so the record keeps its wording
+		}
 	}
 }
 

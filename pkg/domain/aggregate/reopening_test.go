@@ -38,7 +38,6 @@ func TestOnlyOutcomesAfterReopeningAreMarked(t *testing.T) {
 		"replaced":                   {nil, steps{agreed, replaced}, true},
 		"taken back, and anew":       {steps{agreed}, steps{takeBackFirst, agreed}, true},
 		"an earlier one, corrected":  {steps{agreed}, steps{corrected}, false},
-		"an earlier one, replaced":   {steps{agreed}, steps{replaced}, false},
 		"the opening was taken back": {nil, startedAnew, false},
 	} {
 		t.Run(name, func(t *testing.T) {
