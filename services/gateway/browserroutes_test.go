@@ -3,13 +3,17 @@ package gateway_test
 import (
 	"flag"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/services/gateway"
+	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/site"
+	"tavolo/tests/gatewaytest"
 	"tavolo/web/client"
 	"tavolo/web/pages"
 )
@@ -45,5 +49,20 @@ func TestBrowserTestsKnowEveryRoute(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, string(got)); diff != "" {
 		t.Errorf("%s is outdated; run this test with -update (-want +got):\n%s", path, diff)
+	}
+}
+
+func TestRefusedDownloadIsAPageOnlyForAPerson(t *testing.T) {
+	t.Parallel()
+
+	server, wildcard := gatewaytest.Start(t), regexp.MustCompile(`\{[^}]*\}`)
+	asProgram := []string{"Authorization", "Bearer wrong", "Accept", "text/html, */*"}
+	asPerson := append([]string{"Sec-Fetch-Mode", "navigate"}, asProgram...)
+	for _, route := range slices.Concat(pages.Routes(true), gateway.FileRoutes(new(files.Files))) {
+		if route.Get != nil && route.Kind == site.FileRoute {
+			path := wildcard.ReplaceAllString(route.Path, "x")
+			server.Get(path, asProgram...).WantCode("account/token-unknown").WantHeader("Content-Type", "application/json")
+			server.Get(path, asPerson...).WantCode("account/token-unknown").WantHeader("Content-Type", "text/html; charset=utf-8")
+		}
 	}
 }

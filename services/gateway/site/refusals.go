@@ -62,6 +62,15 @@ var preparingCodes = []string{"projection/not-followed", "evidence/being-prepare
 // reloadSeconds is the pause after which a page that is being prepared asks again.
 const reloadSeconds = "10"
 
+// refuseFile does not go by the header Accept, in which some HTTP libraries ask for HTML by default.
+func (r *Request) refuseFile(err error) {
+	if r.Header.Get("Sec-Fetch-Mode") == "navigate" {
+		r.RefuseAsPage(err)
+	} else {
+		r.Replies.Refuse(r.Writer, r.Request, err)
+	}
+}
+
 // RefuseAsPage responds with an HTML error page for err, or with a JSON error if the page cannot be rendered. A page
 // that is only being prepared says so, and reloads itself.
 func (r *Request) RefuseAsPage(err error) {

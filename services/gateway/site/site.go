@@ -88,7 +88,8 @@ type Kind int
 const (
 	// PageRoute is for HTML pages. Requests are rate-limited and authenticated, and errors are sent as HTML pages.
 	PageRoute Kind = iota
-	// FileRoute is for downloads. Requests are rate-limited and authenticated, and errors are sent as JSON.
+	// FileRoute is for downloads. Requests are rate-limited and authenticated, and errors are sent as JSON, except to
+	// a person who has followed a link.
 	FileRoute
 	// NoAuthPageRoute is like PageRoute, but without authentication. A handler that needs the caller must authenticate
 	// the request itself.
@@ -121,15 +122,15 @@ func (route Route) getForReaders(r *Request) error {
 	return route.Get(r)
 }
 
-// Handler wraps handle in the middleware of the given kind. refuse writes the error responses; if it is nil, pages get
-// an HTML error page and all other kinds get a JSON error.
+// Handler wraps handle in the middleware of the given kind. refuse writes the error responses; if it is nil, they have
+// the format that the Kind describes.
 func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) http.Handler {
 	switch {
 	case refuse != nil:
 	case kind == PageRoute, kind == NoAuthPageRoute:
 		refuse = (*Request).RefuseAsPage
 	default:
-		refuse = func(r *Request, err error) { s.Replies.Refuse(r.Writer, r.Request, err) }
+		refuse = (*Request).refuseFile
 	}
 
 	serve := http.HandlerFunc(func(w http.ResponseWriter, httpRequest *http.Request) {

@@ -94,8 +94,7 @@ func download(suffix, extension string, build func(doc.Locale, Input) doc.Docume
 			return err
 		}
 		if err := r.API.CheckNamesExport(r.Context(), r.Caller(), input.Workspace); err != nil {
-			r.RefuseAsPage(err) // exporting names can require a passkey, and an HTML page asks the user for it
-			return nil
+			return err
 		}
 
 		r.Writer.Header().Set(rpc.HeaderSequence, doc.Itoa(input.Session.Sequence))
