@@ -104,8 +104,8 @@ func (r *Restore) findDepartment(ctx context.Context, t *terminal.Terminal) (*so
 
 func onlyDepartment(list backupstore.List, workspace string) backupstore.List {
 	folders := []string{
-		datadir.StreamFolder(workspace), path.Join(datadir.FilesFolder, workspace), path.Join(datadir.AnswersFolder, workspace),
-		monitor.StatusFolder,
+		datadir.StreamFolder(workspace), path.Join(datadir.FilesFolder, workspace),
+		path.Join(datadir.AnswersFolder, workspace), monitor.StatusFolder,
 	}
 
 	list.Logs = map[string]uint64{workspace: list.Logs[workspace]}

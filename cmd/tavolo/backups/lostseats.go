@@ -22,7 +22,8 @@ import (
 
 type idInStream struct{ stream, id string }
 
-// recordedSeats has the groups and participants that a record has ever had, and the number of each survey's outside recipients.
+// recordedSeats has the groups and participants that a record has ever had, and the number of each survey's outside
+// recipients.
 type recordedSeats struct {
 	groups       map[idInStream]bool
 	participants map[idInStream]bool

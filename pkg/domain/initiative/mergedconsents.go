@@ -23,7 +23,9 @@ func carriedRefusals(duplicate, first *Member) (refusals []proto.Message) {
 		isRefusedAsFirmly := first.SaysNo(code) && (answer.Kind == OwnAnswer || refusal.Kind != OwnAnswer)
 		if duplicate.SaysNo(code) && !isRefusedAsFirmly && !hasChangedHerMind {
 			version := duplicate.Consents[duplicate.consentIndex(code)].Version
-			refusals = append(refusals, &eventv1.ConsentStated{Participant: first.Participant, Consent: code, Version: version})
+			refusals = append(refusals, &eventv1.ConsentStated{
+				Participant: first.Participant, Consent: code, Version: version,
+			})
 		}
 	}
 	return refusals
@@ -178,7 +180,8 @@ func (s *State) reassignRefusals(first *Member) {
 	for i, consent := range first.Consents {
 		from := consent.Source.CarriedFrom
 		isOfOtherSeat := from != "" && s.CanonicalID(from) != first.Participant
-		isOfEitherSeat := !consent.Given && consent.Source.Kind == OwnAnswer && first.refusalSinceMerge(consent.Code).Kind == OwnAnswer
+		isOwnRefusal := !consent.Given && consent.Source.Kind == OwnAnswer
+		isOfEitherSeat := isOwnRefusal && first.refusalSinceMerge(consent.Code).Kind == OwnAnswer
 		if isOfOtherSeat || isOfEitherSeat {
 			first.Consents[i].Source = s.sourceAfterSplit(first, consent.Code, consent.Source.At)
 		}

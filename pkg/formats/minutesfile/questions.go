@@ -56,12 +56,16 @@ func Questions(f *File, recorded *Recorded, answers Answers) []Question {
 		member, isMember := recorded.Members[participant.ID]
 		nameDiffers := isMember && !sameName(member.Name, participant.Name)
 		if nameDiffers && !slices.Contains(answers.SamePerson, participant.ID) {
-			questions = append(questions, Question{Kind: OtherPerson, ID: participant.ID, Was: member.Name, Is: participant.Name})
+			questions = append(questions, Question{
+				Kind: OtherPerson, ID: participant.ID, Was: member.Name, Is: participant.Name,
+			})
 		}
 	}
 
 	if session := recorded.Session; session != nil && !answers.Replace && !sameMeeting(f, session) {
-		questions = append(questions, Question{Kind: OtherMeeting, ID: f.Session.ID, Was: dayAndTitle(session), Is: dayAndTitle(f)})
+		questions = append(questions, Question{
+			Kind: OtherMeeting, ID: f.Session.ID, Was: dayAndTitle(session), Is: dayAndTitle(f),
+		})
 	}
 
 	return questions

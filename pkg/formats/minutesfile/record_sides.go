@@ -114,8 +114,12 @@ func (r *Record) HasVoterWithTwoSides() bool {
 
 	const includeUnclosed = false
 	for _, d := range r.Decisions {
+		if !d.isIncluded(includeUnclosed) {
+			continue
+		}
+
 		for _, voter := range d.Electors {
-			if !d.isIncluded(includeUnclosed) || voter.Constituency == "" {
+			if voter.Constituency == "" {
 				continue
 			}
 

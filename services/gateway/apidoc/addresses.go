@@ -31,7 +31,9 @@ type address struct {
 	Parameters []string
 }
 
-var loadAddresses = sync.OnceValue(func() addressBook { return decodeEmbedded[addressBook]("addresses.json", addressesJSON) })
+var loadAddresses = sync.OnceValue(func() addressBook {
+	return decodeEmbedded[addressBook]("addresses.json", addressesJSON)
+})
 
 func (b *openAPIBuilder) body(a address) object {
 	text := object{"type": "string"}

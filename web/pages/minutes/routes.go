@@ -107,7 +107,8 @@ func download(suffix, extension string, build func(doc.Locale, Input) doc.Docume
 func exportMinutes(r *site.Request) error {
 	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
 		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: r.MinSequence(),
-		WithLaterChanges: r.URL.Query().Has("with_later_changes"), WithoutCapacities: r.URL.Query().Has("without_capacities"),
+		WithLaterChanges:  r.URL.Query().Has("with_later_changes"),
+		WithoutCapacities: r.URL.Query().Has("without_capacities"),
 	})
 	if err != nil {
 		return err

@@ -130,7 +130,9 @@ func ownVisits(loc doc.Locale, visits []*apiv1.VisitView) (listed []ownVisit) {
 		} else if visit.Missing == nil {
 			lines = append(lines, loc.Say("page/visit-own-not-without"))
 		}
-		listed = append(listed, ownVisit{Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: site.NewFormID(), Lines: lines})
+		listed = append(listed, ownVisit{
+			Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: site.NewFormID(), Lines: lines,
+		})
 	}
 
 	return listed

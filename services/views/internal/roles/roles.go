@@ -230,7 +230,9 @@ func (q *Queries) summarise(
 		for _, d := range list.Decisions {
 			for _, judgement := range d.Roles {
 				if judgement.Who == usersDefinition {
-					roles = append(roles, role.Tally{Role: role.Role(judgement.Role), Reason: role.Reason(judgement.Reason), N: 1})
+					roles = append(roles, role.Tally{
+						Role: role.Role(judgement.Role), Reason: role.Reason(judgement.Reason), N: 1,
+					})
 					summary.Decisions = append(summary.Decisions, d.Initiative+":"+d.Session+":"+d.Id)
 				}
 			}
