@@ -30,6 +30,21 @@ func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 	}
 }
 
+func TestAuditOfSeveralGroupsIsRepeatable(t *testing.T) {
+	t.Parallel()
+
+	args := []string{"audit", "--format", "json", "--as-of", "2026-11-22"}
+	example, dir := string(ReadFile(t, "../../examples/2-trasporto.yaml")), t.TempDir()
+	for _, group := range strings.Fields("casa lavoro sport cucina teatro orto radio coro") {
+		minutes := strings.Replace(example, "id: csm-orari", "id: "+group, 1)
+		args = append(args, WriteFile(t, filepath.Join(dir, group+".yaml"), []byte(minutes)))
+	}
+
+	if diff := cmp.Diff(RunProgram(t, args...), RunProgram(t, args...)); diff != "" {
+		t.Errorf("audit (-first +second):\n%s", diff)
+	}
+}
+
 // The conference of 2021: twelve statements, of which two were left open and the others agreed without recorded
 // assent, and forty-three organisations that joined.
 func TestAuditOfConferenceMatchesPublication(t *testing.T) {

@@ -55,7 +55,7 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 			return err
 		}
 
-		summary, err = importer.ImportAll(ctx, t, files, client.Import)
+		summary, err = importer.ImportAll(ctx, t, files, importer.File.InitiativeKey, client.Import)
 		return err
 	})
 	if err != nil {

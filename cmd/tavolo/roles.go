@@ -240,7 +240,8 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	err = node.With(ctx, options, func(nc *nats.Conn) error {
 		client := apiclient.OverNATS(nc)
 		auditor := importer.Importer{Conn: nc, OnlyAudits: true}
-		if _, err := importer.ImportAll(ctx, t, files, auditor.ImportFile); err != nil {
+		// The evidence is numbered by the department's log, so its order must be the same in every audit.
+		if _, err := importer.ImportAll(ctx, t, files, importer.File.WorkspaceKey, auditor.ImportFile); err != nil {
 			return err
 		}
 

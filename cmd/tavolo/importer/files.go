@@ -38,7 +38,11 @@ func (f File) ExplainsCorrection() bool {
 	})
 }
 
-func (f File) initiativeKey() string { return f.Minutes.Department.ID + " " + f.Minutes.Initiative.ID }
+// WorkspaceKey is the same for all files of a department.
+func (f File) WorkspaceKey() string { return f.Minutes.Department.ID }
+
+// InitiativeKey is the same for all files of a group.
+func (f File) InitiativeKey() string { return f.WorkspaceKey() + " " + f.Minutes.Initiative.ID }
 
 // ReadFiles reads and parses minutes files. If any file is invalid, it returns no files, and an error that lists the
 // problems of all files. It writes their remarks to remarksOut.
@@ -96,7 +100,7 @@ func CheckSessionIDs(files []File) error {
 	bySession := map[string]File{}
 	for _, file := range files {
 		session := file.Minutes.Session.ID
-		key := file.initiativeKey() + ":" + session
+		key := file.InitiativeKey() + ":" + session
 		if earlier, found := bySession[key]; found && !bytes.Equal(earlier.Data, file.Data) {
 			return terminal.Refusal(
 				terminal.Sentence("minutes/same-session", "file", file.Name, "other", earlier.Name, "session", session),

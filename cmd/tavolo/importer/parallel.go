@@ -37,9 +37,11 @@ func (s *Summary) add(receipt *commandv1.Receipt) {
 // ImportFunc imports one minutes file, either directly into a data folder or through a running server.
 type ImportFunc func(context.Context, File) (*commandv1.Receipt, error)
 
-// ImportAll records files and returns a summary. The files of one initiative are recorded in order, and different
-// initiatives in parallel. The first error stops the import.
-func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFile ImportFunc) (Summary, error) {
+// ImportAll records files and returns a summary. Files with the same key, which is File.InitiativeKey or
+// File.WorkspaceKey, are recorded in order, and others in parallel. The first error stops the import.
+func ImportAll(
+	ctx context.Context, t *terminal.Terminal, files []File, key func(File) string, importFile ImportFunc,
+) (Summary, error) {
 	advanceProgress := func() {}
 	if len(files) >= progressBarMinimum {
 		advanceProgress = t.ShowProgress("recording", len(files))
@@ -48,7 +50,7 @@ func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFi
 	seenWorkspaces := map[string]bool{}
 	// A workspace's first file creates the workspace, so the other files have to wait for it.
 	isFirstOfWorkspace := func(file File) bool {
-		workspace := file.Minutes.Department.ID
+		workspace := file.WorkspaceKey()
 		isFirstFile := !seenWorkspaces[workspace]
 		seenWorkspaces[workspace] = true
 		return isFirstFile
@@ -56,8 +58,7 @@ func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFi
 
 	var mu sync.Mutex
 	var summary Summary
-	filesByInitiative := groupBy(files, File.initiativeKey)
-	err := recordGroups(ctx, filesByInitiative, isFirstOfWorkspace, func(ctx context.Context, file File) error {
+	err := recordGroups(ctx, groupBy(files, key), isFirstOfWorkspace, func(ctx context.Context, file File) error {
 		receipt, err := importFile(ctx, file)
 		if err != nil {
 			return err
