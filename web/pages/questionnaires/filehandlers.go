@@ -130,6 +130,12 @@ func loadTable(r *site.Request, name string) (*apiv1.QuestionnaireView, *export.
 // Named answers are available only to the group's facilitators. Anonymous answers are available only to the
 // department's evaluators, whose access is logged.
 func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table, error) {
+	if !facilitates(r) { // before any query, whose refusal would tell a stranger which groups exist
+		if err := requireResponseAccess(r); err != nil {
+			return nil, nil, err
+		}
+	}
+
 	r.ReadAs(access.AsCaller)
 	request := &apiv1.ListQuestionnairesRequest{Workspace: r.Workspace(), Questionnaire: r.PathValue("questionnaire")}
 	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, request)
