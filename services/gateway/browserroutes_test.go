@@ -12,6 +12,7 @@ import (
 
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/tests/gatewaytest"
 	"tavolo/web/client"
@@ -57,12 +58,20 @@ func TestRefusedDownloadIsAPageOnlyForAPerson(t *testing.T) {
 
 	server, wildcard := gatewaytest.Start(t), regexp.MustCompile(`\{[^}]*\}`)
 	asProgram := []string{"Authorization", "Bearer wrong", "Accept", "text/html, */*"}
-	asPerson := append([]string{"Sec-Fetch-Mode", "navigate"}, asProgram...)
+	asPerson := []string{"Authorization", "Bearer wrong", "Accept", "text/html,application/xhtml+xml,*/*;q=0.8"}
+
+	// A meeting's calendar shares its route with a query, and so is in no table.
+	paths := []string{rpc.SessionAlias.Path + ".ics"}
 	for _, route := range slices.Concat(pages.Routes(true), gateway.FileRoutes(new(files.Files))) {
 		if route.Get != nil && route.Kind == site.FileRoute {
-			path := wildcard.ReplaceAllString(route.Path, "x")
-			server.Get(path, asProgram...).WantCode("account/token-unknown").WantHeader("Content-Type", "application/json")
-			server.Get(path, asPerson...).WantCode("account/token-unknown").WantHeader("Content-Type", "text/html; charset=utf-8")
+			paths = append(paths, route.Path)
 		}
+	}
+
+	const code = "account/token-unknown"
+	for _, path := range paths {
+		path = wildcard.ReplaceAllString(path, "x")
+		server.Get(path, asProgram...).WantCode(code).WantHeader("Content-Type", "application/json")
+		server.Get(path, asPerson...).WantCode(code).WantHeader("Content-Type", "text/html; charset=utf-8")
 	}
 }

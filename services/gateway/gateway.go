@@ -345,10 +345,11 @@ func (g *Gateway) newHandler() (http.Handler, error) {
 		if err != nil {
 			return nil, err
 		}
+		handler = g.edge.Limited(g.guard.Authenticated(handler))
 		if alias == rpc.SessionAlias {
-			handler = g.files.CalendarOr(handler)
+			handler = files.CalendarOr(g.site.Handler(site.FileRoute, g.serveCalendar, nil), handler)
 		}
-		mux.Handle("GET "+alias.Path, g.edge.Limited(g.guard.Authenticated(handler)))
+		mux.Handle("GET "+alias.Path, handler)
 	}
 
 	g.site.Register(mux.Handle, g.options.Pages)

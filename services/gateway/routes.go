@@ -51,6 +51,8 @@ func (g *Gateway) registerFileRoutes(mux *router) {
 	g.site.Register(mux.Handle, routes)
 }
 
+func (g *Gateway) serveCalendar(r *site.Request) error { return g.files.Calendar(r.Writer, r.Request) }
+
 func (g *Gateway) addDocument(r *site.Request) error {
 	receipt, _, err := g.files.AddDocument(r.Writer, r.Request)
 	if err != nil {

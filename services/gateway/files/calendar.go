@@ -20,15 +20,15 @@ const calendarSuffix = ".ics"
 
 const calendarContentType = "text/calendar; charset=utf-8"
 
-// CalendarOr returns a handler that serves a session as a calendar file if the path ends in .ics, and otherwise calls
-// next. The two cannot be separate routes, because both paths match the same pattern.
-func (fl *Files) CalendarOr(next http.Handler) http.Handler {
-	return fl.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
-		if id, isCalendar := strings.CutSuffix(r.PathValue("session"), calendarSuffix); isCalendar {
-			return fl.serveCalendar(w, r, r.PathValue("workspace"), id)
+// CalendarOr returns a handler that calls calendarFile if the path of a session ends in .ics, and otherwise next. The
+// two cannot be separate routes, because both paths match the same pattern.
+func CalendarOr(calendarFile, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.PathValue("session"), calendarSuffix) {
+			calendarFile.ServeHTTP(w, r)
+		} else {
+			next.ServeHTTP(w, r)
 		}
-		next.ServeHTTP(w, r)
-		return nil
 	})
 }
 
@@ -53,7 +53,9 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func (fl *Files) serveCalendar(w http.ResponseWriter, r *http.Request, workspace, sessionID string) error {
+// Calendar serves a session as a calendar file.
+func (fl *Files) Calendar(w http.ResponseWriter, r *http.Request) error {
+	workspace, sessionID := r.PathValue("workspace"), strings.TrimSuffix(r.PathValue("session"), calendarSuffix)
 	ctx := rpc.ForPage(r.Context(), func() string { return fl.language(r) })
 	view, err := rpc.GetSession.Call(audience.ForMinutes(ctx), fl.API, &apiv1.GetSessionRequest{
 		Workspace: workspace, Session: sessionID,

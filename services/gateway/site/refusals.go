@@ -62,9 +62,9 @@ var preparingCodes = []string{"projection/not-followed", "evidence/being-prepare
 // reloadSeconds is the pause after which a page that is being prepared asks again.
 const reloadSeconds = "10"
 
-// refuseFile does not go by the header Accept, in which some HTTP libraries ask for HTML by default.
+// refuseFile knows a browser by XHTML, because some HTTP libraries ask for HTML by default.
 func (r *Request) refuseFile(err error) {
-	if r.Header.Get("Sec-Fetch-Mode") == "navigate" {
+	if strings.Contains(r.Header.Get("Accept"), "application/xhtml+xml") {
 		r.RefuseAsPage(err)
 	} else {
 		r.Replies.Refuse(r.Writer, r.Request, err)
