@@ -170,7 +170,7 @@ func TestOnlyRunningMeetingCorrectsItsOwnAnswer(t *testing.T) {
 	evening{e.clone(), t}.try(t, correcting(agreement(groupDecides))).Accepted()
 
 	e.must(closeEvening, reopenEvening)
-	e.try(t, correcting(agreement(groupDecides))).Refused("decision/answer-stays")
+	e.try(t, correcting(agreement(groupDecides))).Refused("decision/wording-fixed")
 }
 
 func TestOutcomeRecordedAnewAfterReopeningHidesNoRemoval(t *testing.T) {
@@ -186,6 +186,30 @@ func TestOutcomeRecordedAnewAfterReopeningHidesNoRemoval(t *testing.T) {
 	e.must(reopenEvening, takeBackFirst, agreement(groupDecides))
 	if !e.hasFinding(d1, evidence.OutcomeChanged) {
 		t.Error("evaluators get no finding for the removed request of one person")
+	}
+}
+
+func TestReopeningRemovesNoAnsweredRequest(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises), report(first, no))
+	e.must(reopenEvening)
+	e.try(t, takeBackFirst).Refused("decision/outcome-fixed")
+
+	vote, meeting := aggregate.Key{Kind: aggregate.Decision, ID: d1}, aggregate.Key{Kind: aggregate.Session, ID: first}
+	offer := aggregate.Correctable(e.aggregates[vote], e.aggregates[meeting], decidertest.Now)
+	if !offer.BeforeReopening || offer.AfterClose.Removal || offer.AfterClose.Replacement {
+		t.Errorf("the notebook offers %v, want the parts after the close, without a removal or a replacement", offer)
+	}
+}
+
+func TestRemovalFromAnOfflinePhoneIsMarkedInAReopenedMeeting(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupDecides))
+	e.must(reopenEvening, writtenIn(first, 2, takeBackFirst))
+	if changes := e.decision(d1).LateChanges; len(changes) != 1 || changes[0].At.Before(e.session().FirstClosedAt) {
+		t.Errorf("late changes = %v, want one that is not dated before the close", changes)
 	}
 }
 

@@ -214,7 +214,6 @@ func decideVoteCommand(
 	err = cmp.Or(
 		decision.CheckMeetingNotEnded(vote.Decision, meeting.Session.Meeting(), cmd),
 		checkOutcomeInMeeting(meeting.Session, cmd),
-		checkReplacement(vote, meeting, cmd),
 		checkTotals(vote, meeting, cmd.GetRecordAgreement(), load),
 	)
 	if err != nil {
@@ -245,7 +244,6 @@ func decideVoteCommand(
 	}
 	if !meeting.Session.FirstClosedAt.IsZero() && !isImport(cmd) {
 		markAfterReopening(vote.Decision, events)
-		markInReopenedMeeting(vote, meeting, cmd, events, now)
 	}
 	if events, err = completeVoteEvents(vote, meeting, group, cmd, events, load, now); err != nil || !changesOutcome(cmd) {
 		return events, err

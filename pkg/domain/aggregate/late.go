@@ -119,7 +119,7 @@ func wasWrittenIn(meeting *Aggregate, cmd *commandv1.Command) bool {
 // own tasks is none, and nor is an entry that was written before the close and arrives later.
 func afterClose(target *Aggregate, cmd *commandv1.Command, load Load, now time.Time) (*eventv1.AfterClose, error) {
 	keys := keysWithin(target.Key, Session, []string{notebookOf(target, cmd)})
-	if !isByFacilitator(cmd) || len(keys) == 0 {
+	if isImport(cmd) || len(keys) == 0 {
 		return nil, nil
 	}
 
@@ -127,19 +127,40 @@ func afterClose(target *Aggregate, cmd *commandv1.Command, load Load, now time.T
 	if target.Key != keys[0] {
 		meeting, err = load(keys[0])
 	}
-	if err != nil || meeting.Session.Phase != session.Closed {
+	if err != nil || !isLateChange(target, meeting, cmd) {
 		return nil, err
-	}
-	staysApproved := meeting.Session.MinutesApproved() && !strikesLiveOutcome(target, cmd)
-	if staysApproved || wasWrittenIn(meeting, cmd) {
-		return nil, nil
 	}
 
 	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
-	if at.AsTime().Before(meeting.Session.ClosedAt) {
-		at = timestamppb.New(meeting.Session.ClosedAt)
+	if closedAt := cmp.Or(meeting.Session.ClosedAt, meeting.Session.FirstClosedAt); at.AsTime().Before(closedAt) {
+		at = timestamppb.New(closedAt)
 	}
 	return &eventv1.AfterClose{Session: meeting.ID, At: at}, nil
+}
+
+func isLateChange(target, meeting *Aggregate, cmd *commandv1.Command) bool {
+	if meeting.Session.Phase != session.Closed {
+		return changesOutcome(cmd) && !changesSteps(cmd) && isFromBeforeReopening(target, meeting)
+	}
+
+	staysApproved := meeting.Session.MinutesApproved() && !strikesLiveOutcome(target, cmd)
+	return isByFacilitator(cmd) && !staysApproved && !wasWrittenIn(meeting, cmd)
+}
+
+// Correctable says what the notebook can do to a decision. It returns nil if the decision has no outcome.
+func Correctable(vote, meeting *Aggregate, now time.Time) *commandv1.Correctable {
+	correctable := vote.Decision.Correctable(vote.ID, now)
+	if correctable != nil && isFromBeforeReopening(vote, meeting) {
+		correctable.BeforeReopening = true
+		correctable.AfterClose.Replacement, correctable.AfterClose.AnswerStays = false, false // the group can decide again
+	}
+	return correctable
+}
+
+// isFromBeforeReopening reports whether a decision of a running meeting got its outcome before a close. People may have
+// read it, so it keeps the rules of a closed meeting.
+func isFromBeforeReopening(vote, meeting *Aggregate) bool {
+	return hasLiveOutcome(vote) && meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision)
 }
 
 func isByFacilitator(cmd *commandv1.Command) bool {
@@ -156,35 +177,6 @@ func marked(events []*eventv1.Event, mark *eventv1.AfterClose) []*eventv1.Event 
 		event.AfterClose = cmp.Or(event.AfterClose, mark)
 	}
 	return events
-}
-
-// isFromBeforeReopening reports whether people may have read an outcome, although its meeting has the rules of a
-// running one again.
-func isFromBeforeReopening(vote, meeting *Aggregate) bool {
-	return hasLiveOutcome(vote) && meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision)
-}
-
-// checkReplacement keeps replace from destroying a wording from before the close.
-func checkReplacement(vote, meeting *Aggregate, cmd *commandv1.Command) error {
-	if decision.Replaces(cmd) && isFromBeforeReopening(vote, meeting) {
-		return decider.Refuse("decision/replace-after-close")
-	}
-	return nil
-}
-
-// markInReopenedMeeting marks the events that reword or remove an outcome from before the close.
-func markInReopenedMeeting(vote, meeting *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, now time.Time) {
-	removes := cmd.GetStrikeDecision() != nil || cmd.GetTakeBackOutcome() != nil
-	if !isFromBeforeReopening(vote, meeting) || (!removes && !decision.HasWording(cmd)) {
-		return
-	}
-
-	mark := &eventv1.AfterClose{Session: meeting.ID, At: cmp.Or(cmd.OccurredAt, timestamppb.New(now))}
-	for _, event := range marked(events, mark) {
-		if struck := event.GetDecisionStruck(); struck != nil {
-			struck.TakenBack = false // it has stood, so the record keeps its wording
-		}
-	}
 }
 
 // markAfterReopening marks the event that gives a decision a new outcome. A correction gives none, but replace strikes

@@ -37,7 +37,7 @@ func TestOnlyOutcomesAfterReopeningAreMarked(t *testing.T) {
 		"corrected":                  {nil, steps{agreed, corrected}, true},
 		"replaced":                   {nil, steps{agreed, replaced}, true},
 		"taken back, and anew":       {steps{agreed}, steps{takeBackFirst, agreed}, true},
-		"an earlier one, corrected":  {steps{agreed}, steps{corrected}, false},
+		"an earlier one, reworded":   {steps{agreed}, steps{correcting(agreement(groupDecides))}, false},
 		"the opening was taken back": {nil, startedAnew, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -50,6 +50,16 @@ func TestOnlyOutcomesAfterReopeningAreMarked(t *testing.T) {
 				t.Errorf("marked: %t, written later: %t; want %t and false", got, outcome.WrittenLater, c.want)
 			}
 		})
+	}
+}
+
+func TestAnotherKindAfterReopeningIsWrittenLater(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(reopenEvening, correcting(agreement(groupDecides)))
+	if !e.decision(d1).WrittenLater {
+		t.Error("the outcome counts as taken in the meeting, want it written down later")
 	}
 }
 

@@ -86,18 +86,6 @@ func InPlaceOf(cmd *commandv1.Command) string {
 	return ""
 }
 
-// HasWording reports whether a command records or corrects an outcome, and states its words.
-func HasWording(cmd *commandv1.Command) bool {
-	c := outcomeOf(cmd)
-	return c != nil && c.GetWording() != nil
-}
-
-// Replaces reports whether a command records an outcome anew, under the id of an earlier one.
-func Replaces(cmd *commandv1.Command) bool {
-	c := outcomeOf(cmd)
-	return c != nil && c.GetReplace()
-}
-
 // lateMark returns nil unless a command changes an outcome late.
 func (s *State) lateMark(cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) *eventv1.AfterClose {
 	if outcomeOf(cmd) == nil && cmd.GetTakeBackOutcome() == nil || !isLive(cmd.Actor) {

@@ -344,9 +344,11 @@ type Correctable struct {
 	// Its rule counted hidden sides too, as in version 1.8.0, so a stand-in cannot correct it.
 	CountsSides bool `protobuf:"varint,4,opt,name=counts_sides,json=countsSides,proto3" json:"counts_sides,omitempty"`
 	// It takes a command with `corrects`, which can always change its item and its matter.
-	InNotebook    bool `protobuf:"varint,5,opt,name=in_notebook,json=inNotebook,proto3" json:"in_notebook,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	InNotebook bool `protobuf:"varint,5,opt,name=in_notebook,json=inNotebook,proto3" json:"in_notebook,omitempty"`
+	// It is from before the close of a meeting that was reopened, so `after_close` holds for it.
+	BeforeReopening bool `protobuf:"varint,6,opt,name=before_reopening,json=beforeReopening,proto3" json:"before_reopening,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Correctable) Reset() {
@@ -410,6 +412,13 @@ func (x *Correctable) GetCountsSides() bool {
 func (x *Correctable) GetInNotebook() bool {
 	if x != nil {
 		return x.InNotebook
+	}
+	return false
+}
+
+func (x *Correctable) GetBeforeReopening() bool {
+	if x != nil {
+		return x.BeforeReopening
 	}
 	return false
 }
@@ -1026,7 +1035,7 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	" \x01(\bR\n" +
 	"keepsHands\x12/\n" +
 	"\x06totals\x18\xf0\v \x01(\v2\x16.tavolo.event.v1.TallyR\x06totals\x12<\n" +
-	"\bpassages\x18\xfa\v \x01(\v2\x1f.tavolo.event.v1.ChosenPassagesR\bpassages\"\xf3\x01\n" +
+	"\bpassages\x18\xfa\v \x01(\v2\x1f.tavolo.event.v1.ChosenPassagesR\bpassages\"\x9e\x02\n" +
 	"\vCorrectable\x12B\n" +
 	"\n" +
 	"in_meeting\x18\x01 \x01(\v2#.tavolo.command.v1.CorrectablePartsR\tinMeeting\x12D\n" +
@@ -1035,7 +1044,8 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\x06people\x18\x03 \x03(\tR\x06people\x12!\n" +
 	"\fcounts_sides\x18\x04 \x01(\bR\vcountsSides\x12\x1f\n" +
 	"\vin_notebook\x18\x05 \x01(\bR\n" +
-	"inNotebook\"\xdf\x02\n" +
+	"inNotebook\x12)\n" +
+	"\x10before_reopening\x18\x06 \x01(\bR\x0fbeforeReopening\"\xdf\x02\n" +
 	"\x10CorrectableParts\x12\x18\n" +
 	"\awording\x18\x01 \x01(\bR\awording\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\bR\x04kind\x12\x1f\n" +

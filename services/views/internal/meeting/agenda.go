@@ -205,7 +205,7 @@ func (r *sessionRecord) agendaItemView(
 			decisionView.Turnout = voting.Turnout(d.countedVote.Decision)
 		}
 		if !r.meeting.Session.MinutesApproved() {
-			decisionView.Correctable = d.countedVote.Decision.Correctable(decisionView.Id, now)
+			decisionView.Correctable = aggregate.Correctable(d.countedVote.Aggregate, r.meeting, now)
 		}
 		view.Decisions = append(view.Decisions, decisionView)
 	}

@@ -14,10 +14,14 @@ export interface Allowed extends CorrectablePartsJson {
   change?: boolean;
 }
 
-export function allowedFor({ workspace, initiative, closed }: Here, d: DecisionViewJson): Allowed {
+// isLateChange reports whether a change to an outcome, or a new one, has the rules of a closed meeting.
+export const isLateChange = ({ closed }: Here, d?: DecisionViewJson): boolean =>
+  closed || Boolean(d?.correctable?.beforeReopening);
+
+export function allowedFor(here: Here, d: DecisionViewJson): Allowed {
   const { inNotebook = false, inMeeting, afterClose, countsSides } = d.correctable ?? {};
-  const parts = { ...(closed ? afterClose : inMeeting), change: inNotebook };
-  if (runs(workspace, initiative)) return parts;
+  const parts = { ...(isLateChange(here, d) ? afterClose : inMeeting), change: inNotebook };
+  if (runs(here.workspace, here.initiative)) return parts;
 
   // A stand-in strikes no vote, and must not try out whose side is which.
   return inNotebook && !countsSides ? parts : {};

@@ -24,7 +24,7 @@ import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
 import { AttendanceChips, Everyone, assignable, isMarked, listed } from "./attendance";
 import { type Book, isPast, nextMeetingDay, presentIn } from "./book";
-import { type Allowed, allowedFor, lossBy, rewordingNote } from "./correctable";
+import { type Allowed, allowedFor, isLateChange, lossBy, rewordingNote } from "./correctable";
 import { notesId } from "./notes";
 import { OnePage } from "./onepage";
 import {
@@ -108,7 +108,8 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const hasTasks = Boolean(recorded && openTasksOf(book.view, recorded).length);
   const replaces = Boolean(replaced?.correctable?.inNotebook);
   const read = replaces ? first : before;
-  const keepsWay = Boolean(book.closed && read && countOf(read, voting.room));
+  const isLate = isLateChange(book, recorded);
+  const keepsWay = Boolean(isLate && read && countOf(read, voting.room));
   const loss = recorded && before && lossBy(recorded, allowed, before, draft);
   const needsQuorum = !recorded && !replaced && isOfGroup(draft);
   const isBelowQuorum = needsQuorum && lacksQuorum(book);
@@ -173,7 +174,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const preamble = (
     <>
       {needsQuorum && <QuorumNotice book={book} />}
-      {book.closed && <p class="hint">{t(lateHint)}</p>}
+      {isLate && <p class="hint">{t(lateHint)}</p>}
       {note && <p class="notice know">{t(note)}</p>}
       {!book.closed && !recorded && <Prerequisites book={book} item={item} isBelowQuorum={isBelowQuorum} />}
     </>

@@ -171,7 +171,7 @@ const decisionFields = only<DecisionViewJson>(
     ballots: only(["participant", "choice"]),
     tally: only(["for", "against", "abstain", "abstainUnknown"]),
     charter: only(["confirmWithinDays", "onSlips"], { rule }),
-    correctable: only(["inNotebook", "people", "countsSides"], {
+    correctable: only(["inNotebook", "people", "countsSides", "beforeReopening"], {
       inMeeting: correctableParts,
       afterClose: correctableParts,
     }),

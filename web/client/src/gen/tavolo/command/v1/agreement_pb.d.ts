@@ -226,6 +226,13 @@ export declare type CorrectableJson = {
    * @generated from field: bool in_notebook = 5;
    */
   inNotebook?: boolean;
+
+  /**
+   * It is from before the close of a meeting that was reopened, so `after_close` holds for it.
+   *
+   * @generated from field: bool before_reopening = 6;
+   */
+  beforeReopening?: boolean;
 };
 
 /**
