@@ -2,7 +2,7 @@
 // session, each in a fold of its own.
 import type { ComponentChildren } from "preact";
 import { ItemDecisions } from "../deciding/itemdecisions";
-import { me } from "../me";
+import { me, runs } from "../me";
 import { Languages } from "../parts/languages";
 import { Loaded } from "../parts/loaded";
 import { useOpened } from "../parts/opened";
@@ -128,8 +128,9 @@ export function More({ here }: { here: Here }) {
   );
 }
 
+// MeterPart is only for facilitators, because the role of a side could tell a member who belongs to it.
 export function MeterPart({ here }: { here: Here }) {
-  if (judged(here) === 0) return null;
+  if (!runs(here.workspace, here.initiative) || judged(here) === 0) return null;
   return (
     <Part name="meter" title={t("web/meter-title")}>
       <Loaded file={meter}>
