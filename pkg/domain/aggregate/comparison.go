@@ -65,12 +65,7 @@ func (c outcomeChange) compare(vote *Aggregate, events []*eventv1.Event) (_ []*e
 func (c outcomeChange) isLate(outcome *decision.State) bool {
 	isFileAfterClose := c.cmd.GetCorrectDecision() != nil && c.before.Session.Phase == session.Closed
 	return c.room.AfterClose != nil || len(outcome.LateChanges) > 0 || isFileAfterClose ||
-		c.before.hasClosedSince(outcome)
-}
-
-// hasClosedSince is for a meeting. An end that no one has confirmed is no close.
-func (a *Aggregate) hasClosedSince(outcome *decision.State) bool {
-	return outcome.FirstSeq < a.conduct.releasedSeq
+		outcome.FirstSeq < c.before.conduct.releasedSeq
 }
 
 // InFigures returns a decision with the state that decision.InFigures gives it.

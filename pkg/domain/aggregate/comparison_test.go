@@ -173,60 +173,6 @@ func TestOnlyRunningMeetingCorrectsItsOwnAnswer(t *testing.T) {
 	e.try(t, correcting(agreement(groupDecides))).Refused("decision/wording-fixed")
 }
 
-func TestOutcomeRecordedAnewAfterReopeningHidesNoRemoval(t *testing.T) {
-	t.Parallel()
-
-	e := closedEvening(t, agreement(groupAdvises))
-	e.must(reopenEvening, takeBackFirst, agreement(groupDecides))
-	if !e.hasFinding(d1, evidence.VoteCancelled) {
-		t.Error("evaluators get no finding for the removed request")
-	}
-
-	e = closedEvening(t, &commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason})
-	e.must(reopenEvening, takeBackFirst, agreement(groupDecides))
-	if !e.hasFinding(d1, evidence.OutcomeChanged) {
-		t.Error("evaluators get no finding for the removed request of one person")
-	}
-}
-
-func TestReopeningRemovesNoAnsweredRequest(t *testing.T) {
-	t.Parallel()
-
-	e := closedEvening(t, agreement(groupAdvises), report(first, no))
-	e.must(reopenEvening)
-	e.try(t, takeBackFirst).Refused("decision/outcome-fixed")
-
-	vote, meeting := aggregate.Key{Kind: aggregate.Decision, ID: d1}, aggregate.Key{Kind: aggregate.Session, ID: first}
-	offer := aggregate.Correctable(e.aggregates[vote], e.aggregates[meeting], decidertest.Now)
-	if !offer.BeforeReopening || offer.AfterClose.Removal || offer.AfterClose.Replacement {
-		t.Errorf("the notebook offers %v, want the parts after the close, without a removal or a replacement", offer)
-	}
-}
-
-func TestRemovalFromAnOfflinePhoneIsMarkedInAReopenedMeeting(t *testing.T) {
-	t.Parallel()
-
-	e := closedEvening(t, agreement(groupDecides))
-	e.must(reopenEvening, writtenIn(first, 2, takeBackFirst))
-	if changes := e.decision(d1).LateChanges; len(changes) != 1 || changes[0].At.Before(e.session().FirstClosedAt) {
-		t.Errorf("late changes = %v, want one that is not dated before the close", changes)
-	}
-}
-
-func TestReopenedMeetingReplacesOnlyItsNewOutcomes(t *testing.T) {
-	t.Parallel()
-
-	e := closedEvening(t, agreement(groupAdvises))
-	e.must(reopenEvening)
-	e.try(t, replacing(agreement(groupDecides))).Refused("decision/replace-after-close")
-
-	e = closedEvening(t, secondItem)
-	e.must(reopenEvening, agreement(groupAdvises), replacing(agreement(groupDecides)))
-	if changes := e.decision(d1).LateChanges; len(changes) > 0 {
-		t.Errorf("late changes = %v, want none", changes)
-	}
-}
-
 func TestRequestGetsItsFirstSendingBack(t *testing.T) {
 	t.Parallel()
 

@@ -132,15 +132,19 @@ func afterClose(target *Aggregate, cmd *commandv1.Command, load Load, now time.T
 	}
 
 	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
-	if closedAt := cmp.Or(meeting.Session.ClosedAt, meeting.Session.FirstClosedAt); at.AsTime().Before(closedAt) {
-		at = timestamppb.New(closedAt)
+	switch {
+	case meeting.Session.Phase != session.Closed: // asWritten may have moved the command to the meeting's day
+		at = timestamppb.New(now)
+	case at.AsTime().Before(meeting.Session.ClosedAt):
+		at = timestamppb.New(meeting.Session.ClosedAt)
 	}
 	return &eventv1.AfterClose{Session: meeting.ID, At: at}, nil
 }
 
 func isLateChange(target, meeting *Aggregate, cmd *commandv1.Command) bool {
-	if meeting.Session.Phase != session.Closed {
-		return changesOutcome(cmd) && !changesSteps(cmd) && isFromBeforeReopening(target, meeting)
+	if s := meeting.Session; s.Phase != session.Closed {
+		onlyArrivesLate := !s.WrittenLater && cmd.OccurredAt != nil && !cmd.OccurredAt.AsTime().After(s.FirstClosedAt)
+		return changesOutcome(cmd) && !changesSteps(cmd) && !onlyArrivesLate && isFromBeforeReopening(target, meeting)
 	}
 
 	staysApproved := meeting.Session.MinutesApproved() && !strikesLiveOutcome(target, cmd)
@@ -160,7 +164,9 @@ func Correctable(vote, meeting *Aggregate, now time.Time) *commandv1.Correctable
 // isFromBeforeReopening reports whether a decision of a running meeting got its outcome before a close. People may have
 // read it, so it keeps the rules of a closed meeting.
 func isFromBeforeReopening(vote, meeting *Aggregate) bool {
-	return hasLiveOutcome(vote) && meeting.Session.Phase == session.Open && meeting.hasClosedSince(vote.Decision)
+	isReopened := meeting.Session.Phase == session.Open && !meeting.Session.FirstClosedAt.IsZero()
+	isOfThisPart := !vote.Decision.AfterReopeningAt.IsZero() && vote.Decision.ClosedSeq > meeting.conduct.releasedSeq
+	return isReopened && hasLiveOutcome(vote) && !isOfThisPart
 }
 
 func isByFacilitator(cmd *commandv1.Command) bool {
@@ -210,7 +216,7 @@ func withLateChange(
 		room = roomForCorrection(room, meeting)
 	}
 	room.AfterClose, room.ClosedAt = mark, meeting.Session.ClosedAt
-	if mark != nil && cmd.WrittenIn != "" {
+	if mark != nil && cmd.WrittenIn != "" && meeting.Session.Phase == session.Closed {
 		room.AnswersUntil = now.AddDate(0, 0, decision.DaysToAnswerLate)
 	}
 	if id := cmd.GetRecordAgreement().GetSamePeopleAs(); mark != nil && id != "" {

@@ -7,6 +7,8 @@ import (
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decider/decidertest"
+	"tavolo/pkg/readmodel/evidence"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -60,6 +62,99 @@ func TestAnotherKindAfterReopeningIsWrittenLater(t *testing.T) {
 	e.must(reopenEvening, correcting(agreement(groupDecides)))
 	if !e.decision(d1).WrittenLater {
 		t.Error("the outcome counts as taken in the meeting, want it written down later")
+	}
+}
+
+func (e evening) offerFor(id string) *commandv1.Correctable {
+	vote, meeting := aggregate.Key{Kind: aggregate.Decision, ID: id}, aggregate.Key{Kind: aggregate.Session, ID: first}
+	return aggregate.Correctable(e.aggregates[vote], e.aggregates[meeting], decidertest.Now)
+}
+
+func TestOutcomeRecordedAnewAfterReopeningHidesNoRemoval(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(reopenEvening, takeBackFirst, agreement(groupDecides))
+	if !e.hasFinding(d1, evidence.VoteCancelled) {
+		t.Error("evaluators get no finding for the removed request")
+	}
+
+	e = closedEvening(t, &commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason})
+	e.must(reopenEvening, takeBackFirst, agreement(groupDecides))
+	if !e.hasFinding(d1, evidence.OutcomeChanged) {
+		t.Error("evaluators get no finding for the removed request of one person")
+	}
+}
+
+func TestReopeningRemovesNoAnsweredRequest(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises), report(first, no))
+	e.must(reopenEvening)
+	e.try(t, takeBackFirst).Refused("decision/outcome-fixed")
+
+	offer := e.offerFor(d1)
+	if !offer.BeforeReopening || offer.AfterClose.Removal || offer.AfterClose.Replacement {
+		t.Errorf("the notebook offers %v, want the parts after the close, without a removal or a replacement", offer)
+	}
+}
+
+func TestEntryFromBeforeTheCloseCountsAsThenInAReopenedMeeting(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises), report(first, no))
+	e.must(reopenEvening)
+	evening{e.clone(), t}.try(t, writtenIn(first, 2, correcting(agreement(groupAdvises)))).Accepted()
+
+	if e.must(writtenIn(first, 2, takeBackFirst)); !e.hasFinding(d1, evidence.OutcomeChanged) {
+		t.Error("evaluators get no finding for the removal")
+	}
+}
+
+func TestOfflineCorrectionInAReopenedMeetingPostponesNoCount(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupDecides))
+	e.must(reopenEvening, writtenIn(first, 0, correcting(agreement(groupDecides))))
+	if outcome := e.decision(d1); len(outcome.LateChanges) != 1 || !outcome.AnswersUntil.IsZero() {
+		t.Errorf("late changes = %v, answers until %v; want one, and no later count", outcome.LateChanges, outcome.AnswersUntil)
+	}
+}
+
+func TestOnlyEarlierOutcomesKeepTheRulesOfTheClose(t *testing.T) {
+	t.Parallel()
+
+	type steps = []proto.Message
+	agreed := agreement(groupDecides)
+	closeNow := &commandv1.CloseSession{Workspace: "dsm", Session: first}
+	for name, c := range map[string]struct {
+		before, after steps
+		want          bool
+	}{
+		"before the close":      {steps{agreed}, steps{reopenEvening}, true},
+		"added after the close": {nil, steps{agreed, reopenEvening}, true},
+		"in the reopened part":  {nil, steps{reopenEvening, agreed}, false},
+		"between two closes":    {nil, steps{reopenEvening, agreed, closeNow, reopenEvening}, true},
+		"under an earlier id":   {steps{agreed, takeBackFirst}, steps{reopenEvening, agreed}, false},
+	} {
+		e := closedEvening(t, c.before...)
+		if e.must(c.after...); e.offerFor(d1).BeforeReopening != c.want {
+			t.Errorf("%s: it has the rules of the close: %t, want %t", name, !c.want, c.want)
+		}
+	}
+}
+
+func TestReopenedMeetingReplacesOnlyItsNewOutcomes(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(reopenEvening)
+	e.try(t, replacing(agreement(groupDecides))).Refused("decision/replace-after-close")
+
+	e = closedEvening(t, secondItem)
+	e.must(reopenEvening, agreement(groupAdvises), replacing(agreement(groupDecides)))
+	if changes := e.decision(d1).LateChanges; len(changes) > 0 {
+		t.Errorf("late changes = %v, want none", changes)
 	}
 }
 

@@ -187,6 +187,16 @@ func TestPaperMeetingReopensForADay(t *testing.T) {
 	e.try(t, &commandv1.ReopenSession{Workspace: "dsm", Session: first}).Accepted()
 }
 
+func TestChangeInAReopenedPaperMeetingHasItsOwnDay(t *testing.T) {
+	t.Parallel()
+
+	e := paperEvening(t, agreement(groupDecides), closeEvening)
+	e.must(reopenEvening, takeBackFirst)
+	if changes := e.decision(d1).LateChanges; len(changes) != 1 || !changes[0].At.Equal(decidertest.Now) {
+		t.Errorf("late changes = %v, want one at %v", changes, decidertest.Now)
+	}
+}
+
 func TestWrittenUpEntriesGetTheDayWithoutHeaders(t *testing.T) {
 	t.Parallel()
 

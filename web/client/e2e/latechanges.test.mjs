@@ -171,3 +171,25 @@ test("The marks of a reopened meeting reach its notebook and the next meeting", 
   await becomes(() => lead.locator(".late-changes").innerText(), /non seguito.*treno.*Aggiunto.*sacco.*riapertura/s);
   await photograph(lead, "notebook-announces-reopened");
 });
+
+test("A reopened notebook says that a change to an earlier outcome is marked", async () => {
+  const july = await committee.hold([trip]);
+  const { session, items } = july;
+  const wording = { clear: lake(17) };
+  await call("DecisionService/RecordAgreement", { decision: `${session}:gita`, item: items[0], wording });
+  await call("SessionService/CloseSession", { session });
+  await call("SessionService/ReopenSession", { session });
+
+  await lead.goto(tavolo.base + july.path);
+  await topic(trip)
+    .getByRole("button", { name: /^Cambia/ })
+    .click();
+  await lead.getByText("Il verbale dirà che lo hai corretto dopo l'incontro.").waitFor();
+  await lead.getByRole("button", { name: "Togli dal verbale" }).waitFor();
+});
+
+test("A member is not offered the role of a side", async () => {
+  const page = await march.show(olga, phone, march.path);
+  await page.getByRole("heading", { name: "Chi c'era" }).waitFor();
+  assert.equal(await page.getByText("Il ruolo di chi usa i servizi").count(), 0);
+});
