@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -163,7 +166,13 @@ func TestAdmittedDeviceReadsWhatItEnteredItself(t *testing.T) {
 		t.Errorf("the ballot that her phone replaced = %v, want it withheld", got)
 	}
 
-	// She chooses the supporter whom she had before, and states another side.
+	// On the next day she chooses the supporter whom she had before, and states another side.
+	nextDay := srv.Options.Clock().Add(25 * time.Hour)
+	srv.Stop()
+	srv.Options.Clock = func() time.Time { return nextDay }
+	srv.Start()
+	device = &Browser{Server: srv.Browser().Server, Client: device.Client}
+
 	tutor := group.people[secondPerson]
 	device.SendAll(
 		&commandv1.ChooseTutor{Workspace: workspace, Initiative: initiative, Participant: ada, Tutor: tutor},
@@ -177,4 +186,36 @@ func TestAdmittedDeviceReadsWhatItEnteredItself(t *testing.T) {
 	if row.Constituency != "citizen" || !slices.Contains(row.Withheld, "words_in_minutes") {
 		t.Errorf("her row = %v, want the new side, and the earlier consent withheld", row)
 	}
+}
+
+func TestAdmittedDeviceChangesNoOwnAnswerOnItsFirstDay(t *testing.T) {
+	t.Parallel()
+
+	const workspace, initiative = exchangeWorkspace, exchangeGroup
+	group := prepareGroupWithAda(t)
+	srv, ada := group.holdMeeting(t, drawSecrets(0, len(group.people))), group.people[firstPerson]
+	srv.enterOwnSecrets(false)
+	devices := srv.admitDevices()
+
+	consent := func(code string, given bool) *commandv1.StateConsents {
+		return &commandv1.StateConsents{
+			Workspace: workspace, Initiative: initiative, Participant: ada,
+			Consents: []*eventv1.ConsentStated{{Participant: ada, Consent: code, Given: given, Version: 1}},
+		}
+	}
+	for _, way := range []string{"confirmed", "merged"} {
+		for name, command := range map[string]proto.Message{
+			"reverses her no":     consent("photos", true),
+			"repeats her no":      consent("photos", false),
+			"shows her side":      consent("capacity_beside_name", true),
+			"states another side": &commandv1.DeclareCapacity{Workspace: workspace, Initiative: initiative, Participant: ada, Constituency: "citizen"},
+			"chooses a supporter": &commandv1.ChooseTutor{Workspace: workspace, Initiative: initiative, Participant: ada, Tutor: group.people[secondPerson]},
+		} {
+			ExpectCode(t, way+" "+name, devices[way].Call(command, &commandv1.Receipt{}), "account/device-new")
+		}
+
+		// It answers a question that she was never asked, and mends a wrong tap.
+		devices[way].SendAll(consent("newsletter_"+way, false), consent("newsletter_"+way, true))
+	}
+	ExpectCode(t, "card", devices["card"].Call(consent("photos", true), &commandv1.Receipt{}), "initiative/consent-of-another")
 }

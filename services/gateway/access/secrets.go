@@ -17,7 +17,8 @@ import (
 // word could be that person's. So its queries run as for any other member (Request.Reader), and of the responses that
 // only the person gets, it reads what it entered itself. The people service remembers that by the names built here.
 
-const withheldSide = "side"
+// WithheldSide names the side in ParticipantView.Withheld, which otherwise has the codes of consents.
+const WithheldSide = "side"
 
 func (c Caller) secretName(target InitiativeRef, parts ...string) string {
 	return strings.Join(append([]string{target.Workspace, c.ParticipantIn(target)}, parts...), " ")
@@ -49,7 +50,7 @@ func (r *Request) EnteredSecrets() (names []string) {
 	case *commandv1.AnswerAgreement:
 		add(true, "agreement", cmd.Decision)
 	case *commandv1.DeclareCapacity:
-		add(cmd.Participant == own, withheldSide)
+		add(cmd.Participant == own, WithheldSide)
 	case *commandv1.StateConsents:
 		for _, consent := range cmd.Consents {
 			add(cmd.Participant == own && !consent.Unasked, "consent", consent.Consent)
@@ -133,8 +134,8 @@ func restoreOwnRow(row, own *apiv1.ParticipantView, hides func(parts ...string) 
 
 	isSecret := func(source *apiv1.AnswerSource) bool { return source.GetOwn() || source.GetByCard() }
 	showsSide := HasConsent(own.Consents, initiative.CapacityBesideName, true)
-	if isSecret(own.SideSource) && !showsSide && hides(withheldSide) {
-		row.Withheld = append(row.Withheld, withheldSide)
+	if isSecret(own.SideSource) && !showsSide && hides(WithheldSide) {
+		row.Withheld = append(row.Withheld, WithheldSide)
 	} else {
 		row.Constituency, row.EmployedByDepartment = own.Constituency, own.EmployedByDepartment
 	}

@@ -14,6 +14,10 @@ import (
 // This file tells the ledger which meetings still follow a side or a merge (docs/rules/agreements.md).
 
 func (api *API) prepareSide(ctx context.Context, req *access.Request, cmd *commandv1.DeclareCapacity) error {
+	if err := api.protectOwnAnswers(ctx, req, cmd.Participant, access.WithheldSide); err != nil {
+		return err
+	}
+
 	target := req.Target()
 	group, err := bus.Call(audience.ForProgram(ctx), api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, People: []string{cmd.Participant},

@@ -176,9 +176,10 @@ var (
 	_ = command[*commandv1.SetStandingRule]().preparedBy((*API).addClosedDecisions)
 	_ = command[*commandv1.DeclareCapacity](onBehalfOf("participant")).preparedBy((*API).prepareSide)
 	_ = command[*commandv1.NameParticipant](onBehalfOf("participant"))
-	_ = command[*commandv1.StateConsents](onBehalfOf("participant", "consents.participant"))
+	_ = command[*commandv1.StateConsents](onBehalfOf("participant", "consents.participant")).
+		preparedBy((*API).protectConsents)
 	_ = command[*commandv1.ReportUnloggedDecision](onBehalfOf("by"))
-	_ = command[*commandv1.ChooseTutor](onBehalfOf("participant"), selfOnly)
+	_ = command[*commandv1.ChooseTutor](onBehalfOf("participant"), selfOnly).preparedBy((*API).protectSupporter)
 	_ = command[*commandv1.EndMembership](onBehalfOf("participant"), refuseTokens, afterCommit((*API).withdrawAccess)).
 		preparedBy((*API).prepareEndMembership)
 	_ = command[*commandv1.ResumeMembership](writtenOffline, refuseTokens, afterCommit((*API).restoreAccess)).

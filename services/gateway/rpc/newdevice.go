@@ -10,6 +10,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -18,10 +19,14 @@ import (
 
 // This file limits what a caller with an unproven identity may do. A facilitator can sign a device in to a person's
 // account by vouching for them, and she could have a stake in the person's votes or disputes. So for a while
-// the device may not change votes cast on the person's other devices, or end the person's disputes. The same applies to
-// a second account that a facilitator merged (see merging.go), except for the votes that this account cast itself.
+// the device may not change the votes, the side or the consents from the person's other devices, choose her supporter or
+// end her disputes. The same applies to a second account that a facilitator merged (see merging.go), except for the votes
+// that this account cast itself.
 
-var errVotedElsewhere = decider.Refuse("gateway/voted-elsewhere")
+var (
+	errVotedElsewhere = decider.Refuse("gateway/voted-elsewhere")
+	errDeviceNew      = decider.Refuse("account/device-new")
+)
 
 // hasUnprovenIdentity reports whether the caller's identity rests only on another person's word. That is so if a
 // facilitator recently vouched for the device, or if a facilitator merged the account and its owner has not yet
@@ -57,6 +62,51 @@ func (api *API) guardOwnSettlement(ctx context.Context, req *access.Request, cmd
 		return nil
 	}
 	return requireProvenIdentity(api, ctx, req, cmd)
+}
+
+// isOnFirstDay is false for a card, whose limit can last, and whose answers the ledger ranks below the member's own.
+func isOnFirstDay(req *access.Request) bool { return hasUnprovenIdentity(req) && !req.Caller.HoldsCard }
+
+// protectSupporter exists because a supporter reads the member's signals.
+func (*API) protectSupporter(_ context.Context, req *access.Request, _ *commandv1.ChooseTutor) error {
+	if isOnFirstDay(req) {
+		return errDeviceNew
+	}
+	return nil
+}
+
+func (api *API) protectConsents(ctx context.Context, req *access.Request, cmd *commandv1.StateConsents) error {
+	var answers []string
+	for _, consent := range cmd.Consents {
+		answers = append(answers, consent.Consent)
+		if consent.Consent == initiative.CapacityBesideName && consent.Given {
+			answers = append(answers, access.WithheldSide)
+		}
+	}
+	return api.protectOwnAnswers(ctx, req, cmd.Participant, answers...)
+}
+
+// protectOwnAnswers lets a device on its first day change only the answers that it reads. That includes a change to no,
+// after which the device would read the answer, and could turn it into a yes.
+func (api *API) protectOwnAnswers(ctx context.Context, req *access.Request, participant string, answers ...string) error {
+	if !isOnFirstDay(req) || participant != req.Participant() {
+		return nil
+	}
+
+	group, err := GetInitiative.Call(ctx, api, &apiv1.GetInitiativeRequest{
+		Workspace: req.Target().Workspace, Initiative: req.Target().Initiative, People: []string{participant},
+		WithoutNamesakes: true, WithoutLists: true, Recent: true,
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, withheld := range findParticipant(group, participant).GetWithheld() {
+		if slices.Contains(answers, withheld) {
+			return errDeviceNew
+		}
+	}
+	return nil
 }
 
 // protectSecretBallot guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity)
