@@ -203,13 +203,15 @@ func TestAdmittedDeviceChangesNoOwnAnswerOnItsFirstDay(t *testing.T) {
 			Consents: []*eventv1.ConsentStated{{Participant: ada, Consent: code, Given: given, Version: 1}},
 		}
 	}
+	side := &commandv1.DeclareCapacity{Workspace: workspace, Initiative: initiative, Participant: ada, Constituency: "citizen"}
+	supporter := &commandv1.ChooseTutor{Workspace: workspace, Initiative: initiative, Participant: ada, Tutor: group.people[secondPerson]}
 	for _, way := range []string{"confirmed", "merged"} {
 		for name, command := range map[string]proto.Message{
 			"reverses her no":     consent("photos", true),
 			"repeats her no":      consent("photos", false),
 			"shows her side":      consent("capacity_beside_name", true),
-			"states another side": &commandv1.DeclareCapacity{Workspace: workspace, Initiative: initiative, Participant: ada, Constituency: "citizen"},
-			"chooses a supporter": &commandv1.ChooseTutor{Workspace: workspace, Initiative: initiative, Participant: ada, Tutor: group.people[secondPerson]},
+			"states another side": side,
+			"chooses a supporter": supporter,
 		} {
 			ExpectCode(t, way+" "+name, devices[way].Call(command, &commandv1.Receipt{}), "account/device-new")
 		}
@@ -217,5 +219,36 @@ func TestAdmittedDeviceChangesNoOwnAnswerOnItsFirstDay(t *testing.T) {
 		// It answers a question that she was never asked, and mends a wrong tap.
 		devices[way].SendAll(consent("newsletter_"+way, false), consent("newsletter_"+way, true))
 	}
-	ExpectCode(t, "card", devices["card"].Call(consent("photos", true), &commandv1.Receipt{}), "initiative/consent-of-another")
+
+	card := devices["card"]
+	ExpectCode(t, "a card reverses her no", card.Call(consent("photos", true), &commandv1.Receipt{}), "initiative/consent-of-another")
+	ExpectCode(t, "a card chooses a supporter", card.Call(supporter, &commandv1.Receipt{}), "account/card-words")
+
+	srv.browserOf("member").SendAll(consent("capacity_beside_name", true))
+	ExpectCode(t, "another side than the one that she shows", devices["confirmed"].Call(side, &commandv1.Receipt{}), "account/device-new")
+}
+
+func TestAdmittedDeviceOfAFacilitatorChangesNoOwnAnswer(t *testing.T) {
+	t.Parallel()
+
+	server, giulia := StartWithExample(t)
+	phone, device := server.Browser(), server.Browser()
+	piera := phone.Enter(giulia.Invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Piera").Memberships[0].Participant
+	ExpectView(t, giulia, "Piera", func(v *apiv1.InitiativeView) bool { return FindParticipant(v, piera).Name != "" })
+
+	MustCallAs[apiv1.MeView](device, &apiv1.AskBackRequest{Secret: giulia.Invite(0).Secret, Name: "Piera"})
+	waiting := MustCallAs[apiv1.ListGrantsResponse](giulia, &apiv1.ListGrantsRequest{Workspace: DSM, Initiative: Orari})
+	MustCallAs[apiv1.ConfirmReturnResponse](giulia, &apiv1.ConfirmReturnRequest{
+		Workspace: DSM, Initiative: Orari, ReturnId: waiting.Returning[0].ReturnId, Participant: piera,
+	})
+
+	side := &commandv1.DeclareCapacity{Workspace: DSM, Initiative: Orari, Participant: piera, Constituency: "citizen"}
+	ExpectCode(t, "another side", device.Call(side, &commandv1.Receipt{}), "account/device-new")
+
+	for _, given := range []bool{false, true} {
+		device.SendAll(&commandv1.StateConsents{
+			Workspace: DSM, Initiative: Orari, Participant: piera,
+			Consents: []*eventv1.ConsentStated{{Participant: piera, Consent: "photos", Given: given, Version: 1}},
+		})
+	}
 }

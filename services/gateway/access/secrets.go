@@ -17,8 +17,7 @@ import (
 // word could be that person's. So its queries run as for any other member (Request.Reader), and of the responses that
 // only the person gets, it reads what it entered itself. The people service remembers that by the names built here.
 
-// WithheldSide names the side in ParticipantView.Withheld, which otherwise has the codes of consents.
-const WithheldSide = "side"
+const withheldSide = "side"
 
 func (c Caller) secretName(target InitiativeRef, parts ...string) string {
 	return strings.Join(append([]string{target.Workspace, c.ParticipantIn(target)}, parts...), " ")
@@ -50,7 +49,7 @@ func (r *Request) EnteredSecrets() (names []string) {
 	case *commandv1.AnswerAgreement:
 		add(true, "agreement", cmd.Decision)
 	case *commandv1.DeclareCapacity:
-		add(cmd.Participant == own, WithheldSide)
+		add(cmd.Participant == own, withheldSide)
 	case *commandv1.StateConsents:
 		for _, consent := range cmd.Consents {
 			add(cmd.Participant == own && !consent.Unasked, "consent", consent.Consent)
@@ -63,6 +62,22 @@ func (r *Request) EnteredSecrets() (names []string) {
 
 	return names
 }
+
+// OwnAnswers returns the names of those of the consents that the caller has answered herself. Her side goes with the
+// consent to show it, because one form sends both.
+func (r *Request) OwnAnswers(own *apiv1.ParticipantView, consents []string) (names []string) {
+	for _, code := range consents {
+		if isSecretAnswer(own.GetConsentSources()[code]) {
+			names = append(names, r.Caller.secretName(r.Target(), "consent", code))
+		}
+		if code == initiative.CapacityBesideName && isSecretAnswer(own.GetSideSource()) {
+			names = append(names, r.Caller.secretName(r.Target(), withheldSide))
+		}
+	}
+	return names
+}
+
+func isSecretAnswer(source *apiv1.AnswerSource) bool { return source.GetOwn() || source.GetByCard() }
 
 // WithholdSecrets removes the caller's secrets from a response, except those for whose name isEntered returns true.
 // For an InitiativeView, ownRow is the caller's unredacted row, or nil.
@@ -132,16 +147,15 @@ func restoreOwnRow(row, own *apiv1.ParticipantView, hides func(parts ...string) 
 	row.SideSource, row.ConsentSources, row.OpenQuestions = own.SideSource, own.ConsentSources, own.OpenQuestions
 	row.Name, row.MembershipEnd = own.Name, own.MembershipEnd
 
-	isSecret := func(source *apiv1.AnswerSource) bool { return source.GetOwn() || source.GetByCard() }
 	showsSide := HasConsent(own.Consents, initiative.CapacityBesideName, true)
-	if isSecret(own.SideSource) && !showsSide && hides(WithheldSide) {
-		row.Withheld = append(row.Withheld, WithheldSide)
+	if isSecretAnswer(own.SideSource) && !showsSide && hides(withheldSide) {
+		row.Withheld = append(row.Withheld, withheldSide)
 	} else {
 		row.Constituency, row.EmployedByDepartment = own.Constituency, own.EmployedByDepartment
 	}
 
 	for _, consent := range own.Consents {
-		isVisible := consent.Unasked || !isSecret(own.ConsentSources[consent.Consent]) ||
+		isVisible := consent.Unasked || !isSecretAnswer(own.ConsentSources[consent.Consent]) ||
 			consent.Consent == initiative.CapacityBesideName && showsSide
 		if isVisible || !hides("consent", consent.Consent) {
 			row.Consents = append(row.Consents, consent)

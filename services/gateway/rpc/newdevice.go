@@ -10,7 +10,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -64,36 +64,33 @@ func (api *API) guardOwnSettlement(ctx context.Context, req *access.Request, cmd
 	return requireProvenIdentity(api, ctx, req, cmd)
 }
 
-// isOnFirstDay is false for a card, whose limit can last, and whose answers the ledger ranks below the member's own.
-func isOnFirstDay(req *access.Request) bool { return hasUnprovenIdentity(req) && !req.Caller.HoldsCard }
-
 // protectSupporter exists because a supporter reads the member's signals.
 func (*API) protectSupporter(_ context.Context, req *access.Request, _ *commandv1.ChooseTutor) error {
-	if isOnFirstDay(req) {
+	switch {
+	case req.Caller.HoldsCard:
+		return decider.Refuse("account/card-words")
+	case hasUnprovenIdentity(req):
 		return errDeviceNew
 	}
 	return nil
 }
 
 func (api *API) protectConsents(ctx context.Context, req *access.Request, cmd *commandv1.StateConsents) error {
-	var answers []string
+	var codes []string
 	for _, consent := range cmd.Consents {
-		answers = append(answers, consent.Consent)
-		if consent.Consent == initiative.CapacityBesideName && consent.Given {
-			answers = append(answers, access.WithheldSide)
-		}
+		codes = append(codes, consent.Consent)
 	}
-	return api.protectOwnAnswers(ctx, req, cmd.Participant, answers...)
+	return api.protectOwnAnswers(ctx, req, cmd.Participant, codes...)
 }
 
-// protectOwnAnswers lets a device on its first day change only the answers that it reads. That includes a change to no,
-// after which the device would read the answer, and could turn it into a yes.
-func (api *API) protectOwnAnswers(ctx context.Context, req *access.Request, participant string, answers ...string) error {
-	if !isOnFirstDay(req) || participant != req.Participant() {
+// protectOwnAnswers refuses to change what the member answered on another device. It refuses a no as well, which the
+// device could then turn into a yes. A card needs no such check, because the ledger ranks its answers below her own.
+func (api *API) protectOwnAnswers(ctx context.Context, req *access.Request, participant string, consents ...string) error {
+	if !hasUnprovenIdentity(req) || req.Caller.HoldsCard || participant != req.Participant() {
 		return nil
 	}
 
-	group, err := GetInitiative.Call(ctx, api, &apiv1.GetInitiativeRequest{
+	group, err := bus.Call(audience.ForProgram(ctx), api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
 		Workspace: req.Target().Workspace, Initiative: req.Target().Initiative, People: []string{participant},
 		WithoutNamesakes: true, WithoutLists: true, Recent: true,
 	})
@@ -101,12 +98,12 @@ func (api *API) protectOwnAnswers(ctx context.Context, req *access.Request, part
 		return err
 	}
 
-	for _, withheld := range findParticipant(group, participant).GetWithheld() {
-		if slices.Contains(answers, withheld) {
-			return errDeviceNew
-		}
+	answers := req.OwnAnswers(findParticipant(group, participant), consents)
+	entered, err := api.enteredSecrets(ctx, req.Caller, answers...)
+	if err == nil && slices.ContainsFunc(answers, func(name string) bool { return !slices.Contains(entered, name) }) {
+		return errDeviceNew
 	}
-	return nil
+	return err
 }
 
 // protectSecretBallot guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity)
