@@ -205,27 +205,39 @@ func TestAdmittedDeviceChangesNoOwnAnswerOnItsFirstDay(t *testing.T) {
 	}
 	side := &commandv1.DeclareCapacity{Workspace: workspace, Initiative: initiative, Participant: ada, Constituency: "citizen"}
 	supporter := &commandv1.ChooseTutor{Workspace: workspace, Initiative: initiative, Participant: ada, Tutor: group.people[secondPerson]}
-	for _, way := range []string{"confirmed", "merged"} {
+	for way, device := range devices {
+		if way != "card" { // which cannot change an answer of her own at all
+			device.SendAll(consent("words_in_minutes", false))
+		}
 		for name, command := range map[string]proto.Message{
-			"reverses her no":     consent("photos", true),
-			"repeats her no":      consent("photos", false),
-			"shows her side":      consent("capacity_beside_name", true),
-			"states another side": side,
-			"chooses a supporter": supporter,
+			"reverses her no":         consent("photos", true),
+			"reverses its withdrawal": consent("words_in_minutes", true),
+			"shows her side":          consent("capacity_beside_name", true),
+			"states another side":     side,
+			"chooses a supporter":     supporter,
 		} {
-			ExpectCode(t, way+" "+name, devices[way].Call(command, &commandv1.Receipt{}), "account/device-new")
+			ExpectCode(t, way+" "+name, device.Call(command, &commandv1.Receipt{}), "account/device-new")
 		}
 
 		// It answers a question that she was never asked, and mends a wrong tap.
-		devices[way].SendAll(consent("newsletter_"+way, false), consent("newsletter_"+way, true))
+		device.SendAll(consent("newsletter_"+way, false), consent("newsletter_"+way, true))
 	}
 
-	card := devices["card"]
-	ExpectCode(t, "a card reverses her no", card.Call(consent("photos", true), &commandv1.Receipt{}), "initiative/consent-of-another")
-	ExpectCode(t, "a card chooses a supporter", card.Call(supporter, &commandv1.Receipt{}), "account/card-words")
-
 	srv.browserOf("member").SendAll(consent("capacity_beside_name", true))
-	ExpectCode(t, "another side than the one that she shows", devices["confirmed"].Call(side, &commandv1.Receipt{}), "account/device-new")
+	device := devices["confirmed"]
+	ExpectCode(t, "another side than the one that she shows", device.Call(side, &commandv1.Receipt{}), "account/device-new")
+	device.SendAll(consent("capacity_beside_name", false))
+}
+
+func TestOnlyDeviceChoosesASupporterAtOnce(t *testing.T) {
+	t.Parallel()
+
+	server, giulia := StartWithExample(t)
+	hanna, mino, phone := giulia.AddByName("Hanna", "user"), giulia.AddByName("Mino", "user"), server.Browser()
+	MustCallAs[apiv1.MeView](phone, giulia.PrintCard(hanna))
+
+	supporter := &commandv1.ChooseTutor{Workspace: DSM, Initiative: Orari, Participant: hanna, Tutor: mino}
+	ExpectCode(t, "a supporter by card", phone.Call(supporter, &commandv1.Receipt{}), "")
 }
 
 func TestAdmittedDeviceOfAFacilitatorChangesNoOwnAnswer(t *testing.T) {

@@ -208,7 +208,7 @@ func (g *Guard) identify(
 
 	caller = Caller{
 		Device: identity.Device, Account: identity.Account, Administers: identity.Administers,
-		Memberships: identity.Memberships, OnlyVouchedFor: identity.LetIn,
+		Memberships: identity.Memberships, OnlyVouchedFor: identity.LetIn, OnFirstDay: identity.OnFirstDay,
 		HoldsCard: identity.HoldsCard, NotesSecrets: identity.NotesSecrets,
 	}
 	return caller, identity.Personal, nil

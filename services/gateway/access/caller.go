@@ -31,6 +31,8 @@ type Caller struct {
 	// OnlyVouchedFor is true if the user did not prove their identity on this device. Instead, a facilitator
 	// vouched for them within the last 24 hours. Such a device has limited rights.
 	OnlyVouchedFor bool
+	// OnFirstDay is true for a day after a facilitator or a card let in a further device, unless the user approves it.
+	OnFirstDay bool
 	// HoldsCard is true if the device was signed in with a personal card whose words the member has not replaced.
 	// OnlyVouchedFor is then true too.
 	HoldsCard bool

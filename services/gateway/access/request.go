@@ -26,6 +26,8 @@ type Request struct {
 	Targets []InitiativeRef
 	// WrittenIn is the session in which a command was written that then waited for a connection, or empty.
 	WrittenIn string
+	// GainsNoSecrets keeps the device from reading what this command enters (secrets.go).
+	GainsNoSecrets bool
 
 	// sender is the original Caller, before Authorize raised any rights.
 	sender Caller

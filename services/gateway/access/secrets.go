@@ -17,7 +17,8 @@ import (
 // word could be that person's. So its queries run as for any other member (Request.Reader), and of the responses that
 // only the person gets, it reads what it entered itself. The people service remembers that by the names built here.
 
-const withheldSide = "side"
+// SideAnswer names the side where it is listed with the codes of consents.
+const SideAnswer = "side"
 
 func (c Caller) secretName(target InitiativeRef, parts ...string) string {
 	return strings.Join(append([]string{target.Workspace, c.ParticipantIn(target)}, parts...), " ")
@@ -49,7 +50,7 @@ func (r *Request) EnteredSecrets() (names []string) {
 	case *commandv1.AnswerAgreement:
 		add(true, "agreement", cmd.Decision)
 	case *commandv1.DeclareCapacity:
-		add(cmd.Participant == own, withheldSide)
+		add(cmd.Participant == own, SideAnswer)
 	case *commandv1.StateConsents:
 		for _, consent := range cmd.Consents {
 			add(cmd.Participant == own && !consent.Unasked, "consent", consent.Consent)
@@ -63,18 +64,19 @@ func (r *Request) EnteredSecrets() (names []string) {
 	return names
 }
 
-// OwnAnswers returns the names of those of the consents that the caller has answered herself. Her side goes with the
-// consent to show it, because one form sends both.
-func (r *Request) OwnAnswers(own *apiv1.ParticipantView, consents []string) (names []string) {
-	for _, code := range consents {
-		if isSecretAnswer(own.GetConsentSources()[code]) {
-			names = append(names, r.Caller.secretName(r.Target(), "consent", code))
-		}
-		if code == initiative.CapacityBesideName && isSecretAnswer(own.GetSideSource()) {
-			names = append(names, r.Caller.secretName(r.Target(), withheldSide))
+// OwnAnswers returns SideAnswer and the codes of consents, by the names of their secrets, if the caller has answered them
+// herself.
+func (r *Request) OwnAnswers(own *apiv1.ParticipantView) map[string]string {
+	codeByName := map[string]string{}
+	if isSecretAnswer(own.GetSideSource()) {
+		codeByName[r.Caller.secretName(r.Target(), SideAnswer)] = SideAnswer
+	}
+	for code, source := range own.GetConsentSources() {
+		if isSecretAnswer(source) {
+			codeByName[r.Caller.secretName(r.Target(), "consent", code)] = code
 		}
 	}
-	return names
+	return codeByName
 }
 
 func isSecretAnswer(source *apiv1.AnswerSource) bool { return source.GetOwn() || source.GetByCard() }
@@ -148,8 +150,8 @@ func restoreOwnRow(row, own *apiv1.ParticipantView, hides func(parts ...string) 
 	row.Name, row.MembershipEnd = own.Name, own.MembershipEnd
 
 	showsSide := HasConsent(own.Consents, initiative.CapacityBesideName, true)
-	if isSecretAnswer(own.SideSource) && !showsSide && hides(withheldSide) {
-		row.Withheld = append(row.Withheld, withheldSide)
+	if isSecretAnswer(own.SideSource) && !showsSide && hides(SideAnswer) {
+		row.Withheld = append(row.Withheld, SideAnswer)
 	} else {
 		row.Constituency, row.EmployedByDepartment = own.Constituency, own.EmployedByDepartment
 	}

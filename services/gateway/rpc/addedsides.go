@@ -5,7 +5,6 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/query"
-	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -15,7 +14,7 @@ import (
 // This file tells the ledger which meetings still follow a side or a merge (docs/rules/agreements.md).
 
 func (api *API) prepareSide(ctx context.Context, req *access.Request, cmd *commandv1.DeclareCapacity) error {
-	if err := api.protectOwnAnswers(ctx, req, cmd.Participant, initiative.CapacityBesideName); err != nil {
+	if err := api.protectSide(ctx, req, cmd); err != nil {
 		return err
 	}
 

@@ -10,7 +10,6 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -19,14 +18,10 @@ import (
 
 // This file limits what a caller with an unproven identity may do. A facilitator can sign a device in to a person's
 // account by vouching for them, and she could have a stake in the person's votes or disputes. So for a while
-// the device may not change the votes, the side or the consents from the person's other devices, choose her supporter or
-// end her disputes. The same applies to a second account that a facilitator merged (see merging.go), except for the votes
-// that this account cast itself.
+// the device may not change votes cast on the person's other devices, or end the person's disputes. The same applies to
+// a second account that a facilitator merged (see merging.go), except for the votes that this account cast itself.
 
-var (
-	errVotedElsewhere = decider.Refuse("gateway/voted-elsewhere")
-	errDeviceNew      = decider.Refuse("account/device-new")
-)
+var errVotedElsewhere = decider.Refuse("gateway/voted-elsewhere")
 
 // hasUnprovenIdentity reports whether the caller's identity rests only on another person's word. That is so if a
 // facilitator recently vouched for the device, or if a facilitator merged the account and its owner has not yet
@@ -62,48 +57,6 @@ func (api *API) guardOwnSettlement(ctx context.Context, req *access.Request, cmd
 		return nil
 	}
 	return requireProvenIdentity(api, ctx, req, cmd)
-}
-
-// protectSupporter exists because a supporter reads the member's signals.
-func (*API) protectSupporter(_ context.Context, req *access.Request, _ *commandv1.ChooseTutor) error {
-	switch {
-	case req.Caller.HoldsCard:
-		return decider.Refuse("account/card-words")
-	case hasUnprovenIdentity(req):
-		return errDeviceNew
-	}
-	return nil
-}
-
-func (api *API) protectConsents(ctx context.Context, req *access.Request, cmd *commandv1.StateConsents) error {
-	var codes []string
-	for _, consent := range cmd.Consents {
-		codes = append(codes, consent.Consent)
-	}
-	return api.protectOwnAnswers(ctx, req, cmd.Participant, codes...)
-}
-
-// protectOwnAnswers refuses to change what the member answered on another device. It refuses a no as well, which the
-// device could then turn into a yes. A card needs no such check, because the ledger ranks its answers below her own.
-func (api *API) protectOwnAnswers(ctx context.Context, req *access.Request, participant string, consents ...string) error {
-	if !hasUnprovenIdentity(req) || req.Caller.HoldsCard || participant != req.Participant() {
-		return nil
-	}
-
-	group, err := bus.Call(audience.ForProgram(ctx), api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
-		Workspace: req.Target().Workspace, Initiative: req.Target().Initiative, People: []string{participant},
-		WithoutNamesakes: true, WithoutLists: true, Recent: true,
-	})
-	if err != nil {
-		return err
-	}
-
-	answers := req.OwnAnswers(findParticipant(group, participant), consents)
-	entered, err := api.enteredSecrets(ctx, req.Caller, answers...)
-	if err == nil && slices.ContainsFunc(answers, func(name string) bool { return !slices.Contains(entered, name) }) {
-		return errDeviceNew
-	}
-	return err
 }
 
 // protectSecretBallot guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity)

@@ -32,7 +32,7 @@ func (api *API) sendNotingSecrets(
 		return nil, err
 	}
 	receipt, err := send(commandID)
-	if err != nil || !req.Caller.MissesSecrets(req.Target()) {
+	if err != nil || !req.Caller.MissesSecrets(req.Target()) || req.GainsNoSecrets {
 		return receipt, err
 	}
 

@@ -101,6 +101,8 @@ type IdentifyResponse struct {
 	Personal bool `protobuf:"varint,12,opt,name=personal,proto3" json:"personal,omitempty"`
 	// The device was signed in with a personal card whose words the person has not replaced. `let_in` is then set too.
 	HoldsCard bool `protobuf:"varint,120,opt,name=holds_card,json=holdsCard,proto3" json:"holds_card,omitempty"`
+	// `let_in` would be set without `holds_card` too.
+	OnFirstDay bool `protobuf:"varint,2810,opt,name=on_first_day,json=onFirstDay,proto3" json:"on_first_day,omitempty"`
 	// Another person has let a device into one of the person's seats, so the gateway must send NoteSecretsRequest.
 	NotesSecrets  bool `protobuf:"varint,930,opt,name=notes_secrets,json=notesSecrets,proto3" json:"notes_secrets,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -182,6 +184,13 @@ func (x *IdentifyResponse) GetPersonal() bool {
 func (x *IdentifyResponse) GetHoldsCard() bool {
 	if x != nil {
 		return x.HoldsCard
+	}
+	return false
+}
+
+func (x *IdentifyResponse) GetOnFirstDay() bool {
+	if x != nil {
+		return x.OnFirstDay
 	}
 	return false
 }
@@ -3822,7 +3831,7 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x1ftavolo/people/v1/accounts.proto\x12\x10tavolo.people.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/account.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x1ctavolo/event/v1/commit.proto\";\n" +
 	"\x0fIdentifyRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\fR\x05token\x12\x12\n" +
-	"\x04acts\x18\x02 \x01(\bR\x04acts\"\x9b\x02\n" +
+	"\x04acts\x18\x02 \x01(\bR\x04acts\"\xbe\x02\n" +
 	"\x10IdentifyResponse\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\tR\aaccount\x12 \n" +
@@ -3831,7 +3840,9 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x06let_in\x18\v \x01(\bR\x05letIn\x12\x1a\n" +
 	"\bpersonal\x18\f \x01(\bR\bpersonal\x12\x1d\n" +
 	"\n" +
-	"holds_card\x18x \x01(\bR\tholdsCard\x12$\n" +
+	"holds_card\x18x \x01(\bR\tholdsCard\x12!\n" +
+	"\fon_first_day\x18\xfa\x15 \x01(\bR\n" +
+	"onFirstDay\x12$\n" +
 	"\rnotes_secrets\x18\xa2\a \x01(\bR\fnotesSecrets\":\n" +
 	"\tMeRequest\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x15\n" +

@@ -34,12 +34,12 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 			accountdb.OnProbation+`, `+accountdb.HoldsCard+`
 			FROM device LEFT JOIN account ON account.id = account WHERE token = ?`,
 		d.db.Ago(accountdb.LimitedRightsFor), req.Token,
-	).Find(&resp.Device, &resp.Account, &resp.Personal, &created, &lastUse, &resp.Administers, &resp.LetIn,
+	).Find(&resp.Device, &resp.Account, &resp.Personal, &created, &lastUse, &resp.Administers, &resp.OnFirstDay,
 		&resp.HoldsCard)
 	if err != nil || !found {
 		return resp, err
 	}
-	resp.LetIn = resp.LetIn || resp.HoldsCard
+	resp.LetIn = resp.OnFirstDay || resp.HoldsCard
 
 	now := d.db.Now()
 	isShared := !resp.Personal
@@ -51,7 +51,8 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 		if err := d.signOutIdlePerson(ctx, resp.Device, lastUse); err != nil {
 			return nil, err
 		}
-		resp.Account, resp.Administers, resp.LetIn, resp.HoldsCard = "", false, false, false
+		resp.Account, resp.Administers = "", false
+		resp.LetIn, resp.OnFirstDay, resp.HoldsCard = false, false, false
 	}
 
 	// The last use is stored to the hour for a personal device, and to the minute for a shared device.
