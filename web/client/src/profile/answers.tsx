@@ -171,9 +171,23 @@ function SideForm({ seat, member }: FormProps) {
   const [showSide, setShowSide] = useState(gives(member, besideName));
   const side = sitsFor(whom);
   const hasSide = side.constituency !== "";
+  const isHerSide =
+    member?.sideSource?.own &&
+    member.constituency === side.constituency &&
+    Boolean(member.employedByDepartment) === side.employedByDepartment;
+  const declare = async () =>
+    noteSaved(seat, (await tell("InitiativeService/DeclareCapacity", { ...seat, ...side })).sequence);
+  const show = async (shows: boolean) => noteSaved(seat, await saveConsents(seat, [[besideName, shows]]));
+
+  // A new device may hide her side before it may change it. A yes comes last, or it could show her earlier side.
   const send = async () => {
-    const { sequence } = await tell("InitiativeService/DeclareCapacity", { ...seat, ...side });
-    noteSaved(seat, sequence, await saveConsents(seat, [[besideName, showSide && hasSide]]));
+    if (showSide && hasSide) {
+      await declare();
+      await show(true);
+    } else {
+      await show(false);
+      if (!isHerSide) await declare();
+    }
     finish();
   };
   return (
