@@ -29,6 +29,11 @@ func AnswersSecret(workspace, participant, questionnaire string) string {
 	return strings.Join([]string{workspace, participant, "answers", questionnaire}, " ")
 }
 
+// ConsentSecret returns the name of a participant's answer about a consent.
+func ConsentSecret(workspace, participant, consent string) string {
+	return strings.Join([]string{workspace, participant, "consent", consent}, " ")
+}
+
 // EnteredSecrets returns the names of the caller's secrets that a command replaces.
 func (r *Request) EnteredSecrets() (names []string) {
 	add := func(isOwn bool, parts ...string) {
@@ -73,7 +78,7 @@ func (r *Request) OwnAnswers(own *apiv1.ParticipantView) map[string]string {
 	}
 	for code, source := range own.GetConsentSources() {
 		if isSecretAnswer(source) {
-			codeByName[r.Caller.secretName(r.Target(), "consent", code)] = code
+			codeByName[ConsentSecret(r.Target().Workspace, r.Participant(), code)] = code
 		}
 	}
 	return codeByName

@@ -4,11 +4,15 @@ import (
 	"net/http"
 	"slices"
 
+	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/formats/doc"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/forms"
 )
@@ -75,6 +79,10 @@ func saveWithdrawal(r *site.Request, participant string) error {
 	if !ok {
 		return decider.Refuse("gateway/unreadable", "encoding", "form")
 	}
+	if err := hideFromAdmittedDevices(r, refusals); err != nil {
+		return err
+	}
+
 	actor := &eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT, ByCard: r.Caller().HoldsCard}
 	_, err = r.API.Send(r.Context(), r.Workspace(),
 		&commandv1.Command{Id: id, Actor: actor, Of: &commandv1.Command_StateConsents{StateConsents: refusals}})
@@ -82,4 +90,14 @@ func saveWithdrawal(r *site.Request, participant string) error {
 		return withdrawalPage(r).showRefused(r, err)
 	}
 	return r.Redirect(r.URL.EscapedPath() + "?saved")
+}
+
+// hideFromAdmittedDevices keeps a device that gave the earlier answers from taking the refusals for its own.
+func hideFromAdmittedDevices(r *site.Request, refusals *commandv1.StateConsents) error {
+	note := &peoplev1.NoteSecretsRequest{}
+	for _, refusal := range refusals.Consents {
+		note.Secrets = append(note.Secrets, access.ConsentSecret(refusals.Workspace, refusals.Participant, refusal.Consent))
+	}
+	_, err := rpc.CallPeople(r.Context(), r.API, peoplecall.NoteSecrets, note)
+	return err
 }
