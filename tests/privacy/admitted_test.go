@@ -2,6 +2,8 @@ package privacy
 
 import (
 	"maps"
+	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -244,23 +246,73 @@ func TestAdmittedDeviceOfAFacilitatorChangesNoOwnAnswer(t *testing.T) {
 	t.Parallel()
 
 	server, giulia := StartWithExample(t)
-	phone, device := server.Browser(), server.Browser()
+	phone := server.Browser()
 	piera := phone.Enter(giulia.Invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Piera").Memberships[0].Participant
 	ExpectView(t, giulia, "Piera", func(v *apiv1.InitiativeView) bool { return FindParticipant(v, piera).Name != "" })
 
-	MustCallAs[apiv1.MeView](device, &apiv1.AskBackRequest{Secret: giulia.Invite(0).Secret, Name: "Piera"})
-	waiting := MustCallAs[apiv1.ListGrantsResponse](giulia, &apiv1.ListGrantsRequest{Workspace: DSM, Initiative: Orari})
-	MustCallAs[apiv1.ConfirmReturnResponse](giulia, &apiv1.ConfirmReturnRequest{
-		Workspace: DSM, Initiative: Orari, ReturnId: waiting.Returning[0].ReturnId, Participant: piera,
-	})
+	device := letIn(giulia, "Piera", piera)
 
 	side := &commandv1.DeclareCapacity{Workspace: DSM, Initiative: Orari, Participant: piera, Constituency: "citizen"}
 	ExpectCode(t, "another side", device.Call(side, &commandv1.Receipt{}), "account/device-new")
 
 	for _, given := range []bool{false, true} {
-		device.SendAll(&commandv1.StateConsents{
-			Workspace: DSM, Initiative: Orari, Participant: piera,
-			Consents: []*eventv1.ConsentStated{{Participant: piera, Consent: "photos", Given: given, Version: 1}},
-		})
+		device.SendAll(researchConsent(piera, given))
 	}
+}
+
+func letIn(facilitator *Browser, name, participant string) *Browser {
+	facilitator.Server.T.Helper()
+
+	device := facilitator.Server.Browser()
+	MustCallAs[apiv1.MeView](device, &apiv1.AskBackRequest{Secret: facilitator.Invite(0).Secret, Name: name})
+	waiting := MustCallAs[apiv1.ListGrantsResponse](facilitator, &apiv1.ListGrantsRequest{Workspace: DSM, Initiative: Orari})
+	MustCallAs[apiv1.ConfirmReturnResponse](facilitator, &apiv1.ConfirmReturnRequest{
+		Workspace: DSM, Initiative: Orari, ReturnId: waiting.Returning[0].ReturnId, Participant: participant,
+	})
+	return device
+}
+
+func researchConsent(participant string, given bool) *commandv1.StateConsents {
+	return &commandv1.StateConsents{
+		Workspace: DSM, Initiative: Orari, Participant: participant,
+		Consents: []*eventv1.ConsentStated{{Participant: participant, Consent: "research", Given: given, Version: 5}},
+	}
+}
+
+func TestDeviceForAListedSeatIsAFurtherOneOfItsMergedPhone(t *testing.T) {
+	t.Parallel()
+
+	server, giulia := StartWithExample(t)
+	ilde, phone := giulia.AddByName("Ilde", "user"), server.Browser()
+	second := phone.Enter(giulia.Invite(0).Secret, "Ilde B.").Memberships[0].Participant
+	ExpectView(t, giulia, "Ilde B.", func(v *apiv1.InitiativeView) bool { return FindParticipant(v, second).Name != "" })
+	MustCallAs[apiv1.MergeSeatsResponse](giulia,
+		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: ilde, With: second})
+	phone.SendAll(researchConsent(ilde, false))
+
+	device, card := letIn(giulia, "Ilde", ilde), server.Browser()
+	MustCallAs[apiv1.MeView](card, giulia.PrintCard(ilde))
+	for name, admitted := range map[string]*Browser{"confirmed": device, "card": card} {
+		ExpectCode(t, name, admitted.Call(researchConsent(ilde, true), &commandv1.Receipt{}), "account/device-new")
+	}
+	if asked := phone.Me().NewDevices; len(asked) != 2 {
+		t.Errorf("her phone asks about %v, want both devices", asked)
+	}
+}
+
+func TestAdmittedDeviceReversesNoWithdrawalOfAFormerMember(t *testing.T) {
+	t.Parallel()
+
+	server, giulia := StartWithExample(t)
+	phone := server.Browser()
+	nadia := phone.Enter(giulia.Invite(0).Secret, "Nadia").Memberships[0].Participant
+	ExpectView(t, giulia, "Nadia", func(v *apiv1.InitiativeView) bool { return FindParticipant(v, nadia).Name != "" })
+	device := letIn(giulia, "Nadia", nadia)
+	device.SendAll(researchConsent(nadia, true))
+
+	phone.SendAll(&commandv1.EndMembership{Workspace: DSM, Initiative: Orari, Participant: nadia})
+	phone.ExpectPage("/w/"+DSM+"/i/"+Orari+"/consents", url.Values{"research": {"on"}, "command": {NewID()}}, http.StatusOK)
+	giulia.SendAll(&commandv1.ResumeMembership{Workspace: DSM, Initiative: Orari, Participant: nadia})
+
+	ExpectCode(t, "a yes", device.Call(researchConsent(nadia, true), &commandv1.Receipt{}), "account/device-new")
 }
