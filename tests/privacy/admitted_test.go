@@ -290,13 +290,17 @@ func TestDeviceForAListedSeatIsAFurtherOneOfItsMergedPhone(t *testing.T) {
 		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: ilde, With: second})
 	phone.SendAll(researchConsent(ilde, false))
 
-	device, card := letIn(giulia, "Ilde", ilde), server.Browser()
-	MustCallAs[apiv1.MeView](card, giulia.PrintCard(ilde))
-	for name, admitted := range map[string]*Browser{"confirmed": device, "card": card} {
-		ExpectCode(t, name, admitted.Call(researchConsent(ilde, true), &commandv1.Receipt{}), "account/device-new")
+	expectWait := func(way string, admitted *Browser) {
+		ExpectCode(t, way, admitted.Call(researchConsent(ilde, true), &commandv1.Receipt{}), "account/device-new")
+		MustCallAs[apiv1.MeView](admitted, &apiv1.SignOutRequest{})
 	}
-	if asked := phone.Me().NewDevices; len(asked) != 2 {
-		t.Errorf("her phone asks about %v, want both devices", asked)
+	expectWait("confirmed", letIn(giulia, "Ilde", ilde))
+
+	card := server.Browser()
+	MustCallAs[apiv1.MeView](card, giulia.PrintCard(ilde))
+	expectWait("card", card)
+	if notices := phone.Me().Admissions; len(notices) != 2 {
+		t.Errorf("her phone is told of %v, want both devices", notices)
 	}
 }
 

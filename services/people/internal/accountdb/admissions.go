@@ -251,6 +251,11 @@ func (c Conn) SharesSeat(account string) (bool, error) {
 		OR (SELECT count(*) FROM (`+seatHolders+`)) > 1`, account).Exists()
 }
 
+// HasMergedDevice reports whether a device is signed in to another account that shares a seat with this one.
+func (c Conn) HasMergedDevice(account string) (bool, error) {
+	return c.Query(`SELECT 1 FROM device WHERE account <> ?1 AND account IN (`+seatHolders+`)`, account).Exists()
+}
+
 // AdmissionNotices returns the admission of a device, or nil, and the others into the person's seats that the person has
 // not dismissed.
 func (c Conn) AdmissionNotices(account, device string) (own *apiv1.Admission, others []*apiv1.Admission, err error) {

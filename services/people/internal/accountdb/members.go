@@ -42,15 +42,6 @@ func (c Conn) ParticipantAccount(workspace, initiative, participant string) (acc
 	return account, err
 }
 
-// AccountAtSeat is ParticipantAccount, but for a seat without an account it returns that of the first seat that was
-// merged into it. A new account there would count as the person's only one, and her phone would not hear of it.
-func (c Conn) AccountAtSeat(workspace, initiative, participant string) (account string, err error) {
-	_, err = c.Query(`SELECT account FROM membership LEFT JOIN merged USING (workspace, initiative, participant)
-		WHERE workspace = ?1 AND initiative = ?2 AND ?3 IN (participant, first)
-		ORDER BY participant <> ?3, merged.created, participant LIMIT 1`, workspace, initiative, participant).Find(&account)
-	return account, err
-}
-
 // Membership is a row of the membership table: one account's permission in an initiative or in a whole workspace.
 type Membership struct {
 	Account, Workspace string

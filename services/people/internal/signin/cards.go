@@ -133,9 +133,14 @@ func (r Recovery) signInByCard(
 			return err
 		}
 
+		hasMergedDevice, err := tx.HasMergedDevice(account)
+		if err != nil {
+			return err
+		}
+
 		// Another device with the card proves nothing, so only the person's own devices put this one on probation.
 		return tx.Exec(`UPDATE returned SET known = ? WHERE device = ? AND account = ? AND how = ? AND ?`,
-			!hasOwnDevice, resp.Device, account, apiv1.Returned_RETURNED_BY_CARD, device.Account != account)
+			!hasOwnDevice && !hasMergedDevice, resp.Device, account, apiv1.Returned_RETURNED_BY_CARD, device.Account != account)
 	})
 
 	return resp, err

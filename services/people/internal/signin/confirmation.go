@@ -181,7 +181,7 @@ func checkMayConfirm(tx *accountdb.Tx, approver string, approval *apiv1.ConfirmR
 	if approval.Participant == "" {
 		return "", nil
 	}
-	account, err := tx.AccountAtSeat(approval.Workspace, approval.Initiative, approval.Participant)
+	account, err := tx.ParticipantAccount(approval.Workspace, approval.Initiative, approval.Participant)
 	isServerOperator := approver == "" // whoever runs the server has no account, and may approve any request
 	if err != nil || account == "" || isServerOperator {
 		return account, err

@@ -71,8 +71,13 @@ func signInAs(
 		return nil, err
 	}
 
+	hasMergedDevice, err := tx.HasMergedDevice(account)
+	if err != nil {
+		return nil, err
+	}
+
 	// A new device needs approval from one of the person's other devices, unless they have no other device.
-	isApprovedAtOnce := len(otherDevices) == 0
+	isApprovedAtOnce := len(otherDevices) == 0 && !hasMergedDevice
 	// The table "returned" records sign-ins on new devices, with the method ("how") and the approval ("known").
 	return resp, tx.Exec(`INSERT INTO returned (device, account, how, known, created) VALUES (?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET how = excluded.how, known = excluded.known, created = excluded.created`,
