@@ -171,6 +171,9 @@ func TestOnlyRunningMeetingCorrectsItsOwnAnswer(t *testing.T) {
 
 	e.must(closeEvening, reopenEvening)
 	e.try(t, correcting(agreement(groupDecides))).Refused("decision/wording-fixed")
+
+	e = closedEvening(t, agreement(groupAdvises), report(first, no))
+	e.try(t, writtenIn(first, 2, correcting(agreement(groupDecides)))).Refused("decision/answer-stays")
 }
 
 func TestRequestGetsItsFirstSendingBack(t *testing.T) {
