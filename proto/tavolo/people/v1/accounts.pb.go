@@ -101,7 +101,8 @@ type IdentifyResponse struct {
 	Personal bool `protobuf:"varint,12,opt,name=personal,proto3" json:"personal,omitempty"`
 	// The device was signed in with a personal card whose words the person has not replaced. `let_in` is then set too.
 	HoldsCard bool `protobuf:"varint,120,opt,name=holds_card,json=holdsCard,proto3" json:"holds_card,omitempty"`
-	// `let_in` would be set without `holds_card` too.
+	// A facilitator or a card let this further device in less than 24 hours ago, and the person has not confirmed it.
+	// Unlike `let_in`, it ends after that day also for a card.
 	OnFirstDay bool `protobuf:"varint,2810,opt,name=on_first_day,json=onFirstDay,proto3" json:"on_first_day,omitempty"`
 	// Another person has let a device into one of the person's seats, so the gateway must send NoteSecretsRequest.
 	NotesSecrets  bool `protobuf:"varint,930,opt,name=notes_secrets,json=notesSecrets,proto3" json:"notes_secrets,omitempty"`
