@@ -97,6 +97,12 @@ func TestReopeningRemovesNoAnsweredRequest(t *testing.T) {
 	if !offer.BeforeReopening || offer.AfterClose.Removal || offer.AfterClose.Replacement {
 		t.Errorf("the notebook offers %v, want the parts after the close, without a removal or a replacement", offer)
 	}
+
+	mistakenAnswer := report(first, no)
+	mistakenAnswer.Undo = true
+	e.must(mistakenAnswer)
+	evening{e.clone(), t}.try(t, correcting(agreement(groupAdvises))).Accepted()
+	e.try(t, takeBackFirst).Accepted()
 }
 
 func TestEntryFromBeforeTheCloseCountsAsThenInAReopenedMeeting(t *testing.T) {
