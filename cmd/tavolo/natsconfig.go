@@ -5,7 +5,7 @@ import (
 
 	"tavolo/cmd/tavolo/natsconfig"
 	"tavolo/cmd/tavolo/terminal"
-	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 )
 
 // natsConfigCmd implements `tavolo nats-config`, which writes the configuration and the passwords for an external NATS
@@ -40,4 +40,4 @@ type natsServerCmd struct {
 	Store  string `required:"" type:"path"`
 }
 
-func (c *natsServerCmd) Run(ctx context.Context) error { return bus.RunServer(ctx, c.Config, c.Store) }
+func (c *natsServerCmd) Run(ctx context.Context) error { return natsserver.Run(ctx, c.Config, c.Store) }

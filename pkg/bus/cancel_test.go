@@ -11,11 +11,12 @@ import (
 	"github.com/nats-io/nats.go/micro"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 )
 
 func TestQuery_StopsWhenItsCallerHasGone(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	ctx, leave := context.WithTimeout(t.Context(), bus.AnswerWithin)
 	defer leave()
 
@@ -42,7 +43,7 @@ func TestQuery_StopsWhenItsCallerHasGone(t *testing.T) {
 
 func TestQuery_CancelledInTheQueueNeverStarts(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	gateway := connect(t, s, bus.Gateway)
 	var started atomic.Bool
 	serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{

@@ -63,6 +63,12 @@ func WriteReadersConfig(w io.Writer, passwords map[string]string) error {
 	return writeConfig(w, passwords, []string{Herald}, inProcessOnly)
 }
 
+// WriteEmbeddedConfig writes the configuration of the embedded server. If inProcessOnly is true, the services may
+// connect only from within the server's process.
+func WriteEmbeddedConfig(w io.Writer, passwords map[string]string, inProcessOnly bool) error {
+	return writeConfig(w, passwords, Services(), inProcessOnly)
+}
+
 // writeConfig writes a NATS configuration with a user for each of the given services. If inProcessOnly is true, these
 // users may connect only from within the server's process.
 func writeConfig(w io.Writer, passwords map[string]string, services []string, inProcessOnly bool) error {
@@ -91,7 +97,7 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 	}{
 		Log: logAccount, Services: servicesAccount, Readers: readersAccount, Box: boxAccount, Sys: systemAccount,
 		ServerState: serverStateSubject, Kick: disconnectSubject, LogAPI: LogAPI, Herald: Herald,
-		MaxPayload: MaxPayload, MaxFileStore: maxFileStore, MaxReaders: maxReaders, AuthTimeout: authTimeoutSeconds,
+		MaxPayload: MaxPayload, MaxFileStore: maxFileStore, MaxReaders: maxReaders, AuthTimeout: AuthTimeoutSeconds,
 		Users: map[string][]user{}, Names: services, Exports: logExports,
 	}
 

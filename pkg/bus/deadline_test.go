@@ -9,12 +9,13 @@ import (
 	"github.com/nats-io/nats.go/micro"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 )
 
 // The response can reach a caller just before its own timeout. It must then say that trying again may help.
 func TestServe_ReportsErrorAfterDeadlineAsTimeout(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) { <-ctx.Done(); return nil, sql.ErrTxDone },
 	})

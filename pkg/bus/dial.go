@@ -23,8 +23,10 @@ const (
 	stateTimeout = 2 * time.Second
 	// offlineAfter is how long a server may stay silent towards the cluster's leader before it counts as offline.
 	offlineAfter = 5 * time.Second
-	// connectTimeout limits one attempt to connect, including sign-in.
-	connectTimeout = 10 * time.Second
+	// ConnectTimeout limits one attempt to connect, including sign-in.
+	ConnectTimeout = 10 * time.Second
+	// reconnectWait is the pause between a client's attempts to reconnect.
+	reconnectWait = 200 * time.Millisecond
 	// nextServerTimeout is the shorter limit for one attempt to connect when there are other servers to try.
 	nextServerTimeout = 3 * time.Second
 	// A service pings its server every pingInterval, and reconnects after maxUnansweredPings pings without a response.
@@ -46,6 +48,20 @@ func DialCluster(url, service, password, caPEM string) (*nats.Conn, error) {
 func DialServer(url, service, password, caPEM string) (*nats.Conn, error) {
 	return dial(url, service, password, caPEM,
 		nats.IgnoreDiscoveredServers(), nats.RetryOnFailedConnect(true), nats.Timeout(nextServerTimeout))
+}
+
+// DialInProcess connects to a NATS server in this process as the given service.
+func DialInProcess(server nats.InProcessConnProvider, service, password string) (*nats.Conn, error) {
+	if _, isKnownService := grants[service]; !isKnownService {
+		return nil, decider.Refuse("bus/no-such-service", "service", service)
+	}
+
+	nc, err := nats.Connect("", append(connectOptions(service, password), nats.InProcessServer(server))...)
+	if err != nil {
+		return nil, fmt.Errorf("bus: connect %s: %w", service, err)
+	}
+
+	return nc, nil
 }
 
 func dial(url, service, password, caPEM string, more ...nats.Option) (*nats.Conn, error) {
@@ -80,7 +96,7 @@ func connectOptions(service, password string) []nats.Option {
 		nats.Name(service),
 		nats.UserInfo(service, password),
 		nats.CustomInboxPrefix(inboxPrefix(service)),
-		nats.Timeout(connectTimeout),
+		nats.Timeout(ConnectTimeout),
 		nats.MaxReconnects(-1),
 		nats.ReconnectWait(reconnectWait),
 		// Publishing while the connection is down fails at once. By default the client would buffer the message

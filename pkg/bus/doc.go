@@ -1,5 +1,5 @@
-// Package bus connects the services of Tavolo over NATS. The NATS server is either embedded in the program or external,
-// with the same subjects, users and permissions in both modes.
+// Package bus connects the services of Tavolo over NATS. The NATS server is either embedded in the program (package
+// natsserver) or external, with the same subjects, users and permissions in both modes.
 //
 //	service ──Call─────► cmd.<workspace>, query.<name>, people.<name> ──Serve──► service
 //	views   ──publish──► changed.<workspace>.<topic>       ──► gateway
@@ -7,15 +7,8 @@
 //	herald  ──publish──► feed.<subscription>.>             ──► external feed readers (readers.go)
 //	ledger  ──publish──► log.<workspace>.<aggregate>.<id>  ──► stream LOG_<workspace> (package eventlog)
 //
-// Each service has its own NATS user, and grants.go lists the subjects that each user may publish and subscribe to. The
-// embedded server gives every user a new random password at each start. In-process connections authenticate like any
-// other.
-//
-// The package guarantees that:
-//
-//   - JetStream syncs every write before it acknowledges it, so a power cut loses no acknowledged data.
-//   - Only one process at a time opens a store directory.
-//   - A service can do only what its grant allows (INV-26).
+// Each service has its own NATS user, and grants.go lists the subjects that each user may publish and subscribe to. A
+// service can do only what its grant allows (INV-26).
 //
 // The packages eventlog and clerk define the streams and the contents of their messages.
 //

@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 )
 
@@ -88,7 +89,7 @@ func TestAwaitLeader_ReportsUnansweredAttempt(t *testing.T) {
 func TestRequest_WaitsForServiceInCluster(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	var attempts atomic.Int64
 
 	takingOver := func(_ context.Context, data []byte) ([]byte, error) {

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 )
 
 func TestFailedAttempts_LimitedPerAddress(t *testing.T) {
@@ -59,7 +60,7 @@ func TestFailedAttempts_LimitedPerAddress(t *testing.T) {
 func TestDoor_SlowsDownWrongTokensOnly(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{Readers: "127.0.0.1:0"})
+	s := start(t, natsserver.Options{Readers: "127.0.0.1:0"})
 	openDoor(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
 
 	for try := 1; ; try++ {
@@ -92,7 +93,7 @@ func TestDoor_SlowsDownWrongTokensOnly(t *testing.T) {
 func TestDoor_LetsReadersInAfterThreeSeconds(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{Readers: "127.0.0.1:0"})
+	s := start(t, natsserver.Options{Readers: "127.0.0.1:0"})
 	d, err := bus.OpenDoor(connect(t, s, bus.Herald), s.Password(bus.Issuer),
 		func(ctx context.Context, _ bus.Newcomer) (bus.Admission, error) {
 			select {
@@ -113,7 +114,7 @@ func TestDoor_LetsReadersInAfterThreeSeconds(t *testing.T) {
 func TestDoor_BoundsTrackedConnections(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{Readers: "127.0.0.1:0"})
+	s := start(t, natsserver.Options{Readers: "127.0.0.1:0"})
 	nc := connect(t, s, bus.Herald)
 
 	d, err := bus.OpenDoor(nc, s.Password(bus.Issuer), func(context.Context, bus.Newcomer) (bus.Admission, error) {

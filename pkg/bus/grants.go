@@ -263,6 +263,12 @@ var logExports = []subjectExport{
 // these users are Tavolo's services.
 func Services() []string { return slices.Sorted(maps.Keys(grants)) }
 
+// GrantOf returns the permissions of a NATS user, and false for a name that is not among Services.
+func GrantOf(service string) (Grant, bool) {
+	grant, isService := grants[service]
+	return grant, isService
+}
+
 // apiByServiceName maps the NATS user name of each service to the description of the service's RPC methods.
 var apiByServiceName = map[string]*call.Service{
 	Ledger: ledgercall.Service, Views: query.Service, People: peoplecall.Service, Feeds: feedcall.Service,

@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 )
 
 // INV-26: a service can do exactly what the table grants. Every user tries every subject family on a running
@@ -152,7 +153,7 @@ func refusedSubscription(t *testing.T, nc *nats.Conn, sub *nats.Subscription, su
 
 func TestGrants_EmbeddedServerEnforcesTable(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	probe(t, func(service string) *nats.Conn { return connect(t, s, service) })
 }
 
@@ -208,7 +209,7 @@ func TestGrants_ProtectTheLog(t *testing.T) {
 func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	js, err := jetstream.NewWithAPIPrefix(connect(t, s, bus.Ledger), bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
@@ -261,7 +262,7 @@ func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 func TestClerkCanScheduleTimers(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	clerk := connect(t, s, bus.Clerk)
 	js, err := jetstream.New(clerk)
 	if err != nil {

@@ -10,11 +10,12 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 )
 
 func TestQuery_ResponseArrivesInParts(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	before, after := strings.Repeat("prima ", bus.MaxPayload/5), strings.Repeat("dopo ", bus.MaxPayload/4)
 	var calls atomic.Int32
 	serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{

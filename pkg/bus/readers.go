@@ -3,7 +3,6 @@ package bus
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -58,8 +57,8 @@ const (
 	connectionLifetime = 24 * time.Hour
 	// maxTrackedConnections is how many of a feed reader's latest connections are remembered, to close them later.
 	maxTrackedConnections = 100
-	// authTimeoutSeconds is how long the server waits for the authorization of a new connection.
-	authTimeoutSeconds = 5
+	// AuthTimeoutSeconds is how long the server waits for the authorization of a new connection.
+	AuthTimeoutSeconds = 5
 	// disconnectTimeout limits the wait for the NATS server to close the connections of an external feed client.
 	disconnectTimeout = 2 * time.Second
 )
@@ -188,7 +187,7 @@ func (d *Door) authorize(msg *nats.Msg) {
 		response.Jwt, response.Error = "", "refused"
 		if code := decider.CodeOf(err); code != "" { // the login was rejected; an internal failure has no code
 			if !d.failedLogins.countAndCheckLimit(request.ClientInformation.Host, time.Now()) {
-				return // the server closes the connection after authTimeoutSeconds
+				return // the server closes the connection after AuthTimeoutSeconds
 			}
 			response.Error = code
 		}
@@ -204,7 +203,7 @@ func (d *Door) authorize(msg *nats.Msg) {
 }
 
 func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), authTimeoutSeconds*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), AuthTimeoutSeconds*time.Second)
 	defer cancel()
 
 	client := request.ClientInformation
@@ -279,36 +278,4 @@ func (d *Door) Dismiss(ctx context.Context, readerID string) error {
 func isLoopback(host string) bool {
 	ip := net.ParseIP(host)
 	return ip != nil && ip.IsLoopback()
-}
-
-// feedReadersAddress returns the listen address and the TLS configuration for external feed readers. The configuration
-// is nil for a loopback address without a certificate.
-//
-// It fails with the code bus/listen for an invalid address, bus/readers-in-clear for a non-loopback address without a
-// certificate, and bus/certificate if the certificate cannot be loaded.
-func feedReadersAddress(options Options) (host string, port int, config *tls.Config, err error) {
-	if options.Listen != "" {
-		return "", 0, nil, fmt.Errorf("%w: only one of the addresses Options.Listen and Options.Readers may be set",
-			decider.Refuse("bus/listen"))
-	}
-	if host, port, err = parseListenAddress(options.Readers); err != nil {
-		return "", 0, nil, err
-	}
-
-	if options.ReadersCert == "" && options.ReadersKey == "" {
-		if host != "localhost" && !isLoopback(host) {
-			return "", 0, nil, decider.Refuse("bus/readers-in-clear", "address", options.Readers)
-		}
-		if host == "localhost" { // regardless of how this machine resolves the name
-			host = "127.0.0.1"
-		}
-		return host, port, nil, nil
-	}
-
-	certificate, err := tls.LoadX509KeyPair(options.ReadersCert, options.ReadersKey)
-	if err != nil {
-		return "", 0, nil, fmt.Errorf("%w: load TLS certificate and key: %w", decider.Refuse("bus/certificate"), err)
-	}
-
-	return host, port, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{certificate}}, nil
 }

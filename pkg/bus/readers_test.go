@@ -19,6 +19,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 )
 
@@ -59,7 +60,7 @@ func everySubject() []string {
 func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 	t.Parallel()
 
-	embedded := start(t, bus.Options{Readers: "127.0.0.1:0"})
+	embedded := start(t, natsserver.Options{Readers: "127.0.0.1:0"})
 	outside := runServer(t, serverConfig(t))
 	for name, target := range map[string]struct {
 		url, seed string
@@ -116,7 +117,7 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 func TestDoor_AdmitsOnlyReadersWithValidToken(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{Readers: "127.0.0.1:0"})
+	s := start(t, natsserver.Options{Readers: "127.0.0.1:0"})
 	d := openDoor(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
 
 	for name, o := range map[string]nats.Option{
@@ -155,19 +156,19 @@ func TestStart_RequiresTLSForRemoteReaders(t *testing.T) {
 	t.Parallel()
 
 	for _, address := range []string{"0.0.0.0:0", ":0", "[::]:0", "192.0.2.1:0"} {
-		_, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Readers: address})
+		_, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Readers: address})
 		wantCode(t, err, "bus/readers-in-clear")
 	}
 
-	_, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Readers: "127.0.0.1"})
+	_, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Readers: "127.0.0.1"})
 	wantCode(t, err, "bus/listen")
-	_, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Readers: "127.0.0.1:0", Listen: "127.0.0.1:0"})
+	_, err = natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Readers: "127.0.0.1:0", Listen: "127.0.0.1:0"})
 	wantCode(t, err, "bus/listen")
-	_, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Readers: "0.0.0.0:0", ReadersCert: "missing", ReadersKey: "missing"})
+	_, err = natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Readers: "0.0.0.0:0", ReadersCert: "missing", ReadersKey: "missing"})
 	wantCode(t, err, "bus/certificate")
 
 	cert, key, pool := certificate(t)
-	s := start(t, bus.Options{Readers: "0.0.0.0:0", ReadersCert: cert, ReadersKey: key})
+	s := start(t, natsserver.Options{Readers: "0.0.0.0:0", ReadersCert: cert, ReadersKey: key})
 	openDoor(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
 
 	_, port, err := net.SplitHostPort(strings.TrimPrefix(s.URL(), "tls://"))

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -30,7 +31,7 @@ type heldVote struct {
 
 // holdVote returns when the ledger holds the first ballot. With groupRefusal, it refuses requests with several ballots.
 func holdVote(t *testing.T, stalls bool, groupRefusal error) *heldVote {
-	s, held, released := start(t, bus.Options{}), make(chan struct{}), make(chan struct{})
+	s, held, released := start(t, natsserver.Options{}), make(chan struct{}), make(chan struct{})
 	v := &heldVote{Recorder: bus.NewRecorder(connect(t, s, bus.Gateway)), t: t, release: sync.OnceFunc(func() { close(released) })}
 	if !stalls {
 		v.NeverStall()

@@ -14,6 +14,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/ballotcall"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -34,7 +35,7 @@ type castSeveral func(context.Context, *ballotsv1.SecretBallots) (*commandv1.Bal
 
 // holdSecretVote returns when the service holds the first ballot. Without several, the service is of version 1.3.
 func holdSecretVote(t *testing.T, several castSeveral) *secretVote {
-	s, held, released := start(t, bus.Options{}), make(chan struct{}), make(chan struct{})
+	s, held, released := start(t, natsserver.Options{}), make(chan struct{}), make(chan struct{})
 	v := &secretVote{Recorder: bus.NewRecorder(connect(t, s, bus.Gateway)), t: t}
 	v.release = sync.OnceFunc(func() { close(released) })
 	v.NeverStall()

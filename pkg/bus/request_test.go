@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 )
 
@@ -46,7 +47,7 @@ func failWith(err error) bus.Handler {
 func TestRequest_CrossesAccounts(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": echo})
 	serve(t, connect(t, s, bus.People), bus.People, map[string]bus.Handler{"people.seal": echo, "people.open": echo, "people.enrol": echo})
 	serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{"query.*": echo})
@@ -69,7 +70,7 @@ func TestRequest_CrossesAccounts(t *testing.T) {
 func TestRequest_ReturnsRefusalUnchanged(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	refusals := map[string]*decider.Refusal{
 		"cmd.plain": decider.Refuse("decision/not-open"),
 		"cmd.args":  decider.Refuse("decision/not-open", "decision", "csm-orari:2026-03-05:d1", "odd", "a\r\nNats-Msg-Id: x\n\"è\""),
@@ -96,7 +97,7 @@ func TestRequest_ReturnsRefusalUnchanged(t *testing.T) {
 }
 
 func TestServe_HidesInternalErrorsFromCaller(t *testing.T) {
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	log := captureLog(t)
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.fails":   failWith(errors.New("disk sda1 fell off")),
@@ -127,7 +128,7 @@ func TestServe_HidesInternalErrorsFromCaller(t *testing.T) {
 // The caller must not have to wait for a timeout.
 func TestRequest_FailsAtOnceWithoutService(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	gateway := connect(t, s, bus.Gateway)
 	for subject, service := range map[string]string{"cmd.w": bus.Ledger, "query.roles": bus.Views, "people.seal": bus.People} {
 		_, err := request(t.Context(), gateway, subject, "x")
@@ -145,7 +146,7 @@ func TestRequest_TimesOutWithHandler(t *testing.T) {
 	t.Parallel()
 
 	const patience = 500 * time.Millisecond // the caller's timeout, far below the default
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	ended := make(chan error, 1)
 
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
@@ -179,7 +180,7 @@ func TestRequest_TimesOutWithHandler(t *testing.T) {
 
 func TestRequest_CancelledReportsTimeoutAndCancellation(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	ctx, cancel := context.WithCancel(t.Context())
 	release := make(chan struct{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
@@ -195,7 +196,7 @@ func TestRequest_CancelledReportsTimeoutAndCancellation(t *testing.T) {
 }
 
 func TestRequest_RefusesTooLargePayload(t *testing.T) {
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	log := captureLog(t)
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.echo": echo,
@@ -224,7 +225,7 @@ func TestRequest_RefusesTooLargePayload(t *testing.T) {
 func TestServe_PassesCorrelationToHandler(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) {
 			return proto.Marshal(wrapperspb.String(bus.Correlation(ctx)))
@@ -245,7 +246,7 @@ func TestServerDropsLateResponse(t *testing.T) {
 	const moment = 100 * time.Millisecond
 	for _, within := range []time.Duration{time.Minute, moment} {
 		bus.LimitResponseTime(t, within)
-		s := start(t, bus.Options{})
+		s := start(t, natsserver.Options{})
 		log := captureLog(t)
 		slow := func(_ context.Context, data []byte) ([]byte, error) { <-time.After(3 * moment); return data, nil }
 		serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": slow})
@@ -281,7 +282,7 @@ func TestServerDropsLateResponse(t *testing.T) {
 func TestServerDeliversOnlyOneResponse(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	people := connect(t, s, bus.People)
 	requests, err := people.SubscribeSync("people.seal")
 	if err != nil {
@@ -315,7 +316,7 @@ func TestServerDeliversOnlyOneResponse(t *testing.T) {
 func TestServe_DropsRequestsWithoutInboxReply(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	handled := make(chan string, 10)
 	people := connect(t, s, bus.People)
 	serve(t, people, bus.People, map[string]bus.Handler{
@@ -343,7 +344,7 @@ func TestServe_DropsRequestsWithoutInboxReply(t *testing.T) {
 func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	var running, peak atomic.Int64
 	release := make(chan struct{})
 
@@ -383,7 +384,7 @@ func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 func TestServe_StopFinishesRunningRequests(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	started, release := make(chan struct{}), make(chan struct{})
 	var finished atomic.Bool
 
@@ -432,7 +433,7 @@ func TestServe_StopFinishesRunningRequests(t *testing.T) {
 func TestServe_DistributesRequestsAmongInstances(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	var handled [2]atomic.Int64
 	for i := range handled {
 		serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
@@ -457,7 +458,7 @@ func TestServe_DistributesRequestsAmongInstances(t *testing.T) {
 func TestOperatorDiscoversServices(t *testing.T) {
 	t.Parallel()
 
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": echo})
 	serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{"query.*": echo})
 	operator := connect(t, s, bus.Operator)
@@ -487,7 +488,7 @@ func TestOperatorDiscoversServices(t *testing.T) {
 
 func TestServe_RefusesInvalidSubjectOrVersion(t *testing.T) {
 	t.Parallel()
-	s := start(t, bus.Options{})
+	s := start(t, natsserver.Options{})
 	if _, err := bus.Serve(connect(t, s, bus.Ledger), bus.Ledger, version, map[string]bus.Handler{"cmd w": echo}); err == nil {
 		t.Error("Serve accepted a subject with a space, want an error")
 	}
@@ -497,7 +498,7 @@ func TestServe_RefusesInvalidSubjectOrVersion(t *testing.T) {
 }
 
 func BenchmarkRequest(b *testing.B) {
-	s := start(b, bus.Options{})
+	s := start(b, natsserver.Options{})
 	serve(b, connect(b, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": echo})
 	gateway := connect(b, s, bus.Gateway)
 	for b.Loop() {

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -32,7 +33,7 @@ func TestMain(m *testing.M) {
 
 // testEnv is a running server with the log as the ledger and as a reader see it.
 type testEnv struct {
-	server *bus.Server
+	server *natsserver.Server
 	ledger *nats.Conn
 	log    *eventlog.Log // the ledger's
 	reader *eventlog.Log // the views'
@@ -40,7 +41,7 @@ type testEnv struct {
 
 func openTestEnv(t testing.TB, dir string) *testEnv {
 	t.Helper()
-	server, err := bus.Start(bus.Options{StoreDir: dir})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +54,7 @@ func openTestEnv(t testing.TB, dir string) *testEnv {
 	return env
 }
 
-func connect(t testing.TB, s *bus.Server, service string) (*nats.Conn, *eventlog.Log) {
+func connect(t testing.TB, s *natsserver.Server, service string) (*nats.Conn, *eventlog.Log) {
 	t.Helper()
 	nc, err := s.Connect(service)
 	if err != nil {

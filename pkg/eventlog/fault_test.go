@@ -21,6 +21,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -42,7 +43,7 @@ const batchSize = 20 // commits in each batch of the child
 
 func runChild() {
 	signal.Ignore(syscall.SIGXFSZ) // a refused write then returns an error instead of killing the process
-	server, err := bus.Start(bus.Options{StoreDir: os.Getenv(dirEnv)})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: os.Getenv(dirEnv)})
 	must(err)
 	nc, err := server.Connect(bus.Ledger)
 	must(err)
@@ -161,7 +162,7 @@ func TestLog_KilledProcessLosesNothingAcknowledged(t *testing.T) {
 
 		_ = cmd.Wait()
 
-		server, err := bus.Start(bus.Options{StoreDir: dir})
+		server, err := natsserver.Start(natsserver.Options{StoreDir: dir})
 		if err != nil {
 			t.Fatalf("round %d: restart the server: %v", round, err)
 		}
@@ -200,7 +201,7 @@ func TestLog_KilledProcessLosesNothingAcknowledged(t *testing.T) {
 }
 
 // fillDisk appends until the disk refuses, in a process that may not create files over 3 MiB.
-func fillDisk(server *bus.Server, log *eventlog.Log) {
+func fillDisk(server *natsserver.Server, log *eventlog.Log) {
 	const maxFileSize = 3 << 20
 	must(syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize}))
 	ctx := context.Background()
@@ -446,7 +447,7 @@ func (r *relay) hangUp() {
 func behindRelay(t *testing.T) (*relay, *eventlog.Log, *eventlog.Log) {
 	t.Helper()
 
-	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0"})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,6 +25,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/ballotcall"
 	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decider/decidertest"
@@ -61,7 +62,7 @@ var (
 // testServer is a bus, a ledger and ballot services on a folder.
 type testServer struct {
 	dir          string
-	bus          *bus.Server
+	bus          *natsserver.Server
 	gateway      *nats.Conn
 	serviceConn  *nats.Conn // of the last service that started
 	log          *eventlog.Log
@@ -107,7 +108,7 @@ func startVote(t testing.TB) *testServer {
 }
 
 func (s *testServer) start(o serverOptions) (err error) {
-	if s.bus, err = bus.Start(bus.Options{StoreDir: filepath.Join(s.dir, "log"), Temporary: true}); err != nil {
+	if s.bus, err = natsserver.Start(natsserver.Options{StoreDir: filepath.Join(s.dir, "log"), Temporary: true}); err != nil {
 		return err
 	}
 	conns := map[string]*nats.Conn{}

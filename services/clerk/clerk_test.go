@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -23,7 +24,7 @@ const shortDeadline = time.Second
 func TestClerkClosesVoteAtItsDeadline(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -49,7 +50,7 @@ func TestClerkClosesVoteAtItsDeadline(t *testing.T) {
 func TestVoteWithoutDeadlineStaysOpen(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -69,7 +70,7 @@ func TestVoteWithoutDeadlineStaysOpen(t *testing.T) {
 // A correction may record a whole vote, from opening to close, in one commit.
 func TestVoteClosedByACorrectionHasNoTimer(t *testing.T) {
 	t.Parallel()
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -83,7 +84,7 @@ func TestVoteClosedByACorrectionHasNoTimer(t *testing.T) {
 
 func TestPastDeadlineClosesTheVoteAtOnce(t *testing.T) {
 	t.Parallel()
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 
@@ -97,7 +98,7 @@ func TestPastDeadlineClosesTheVoteAtOnce(t *testing.T) {
 
 func TestBallotAfterTheDeadlineIsRefused(t *testing.T) {
 	t.Parallel()
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.mustSend("dsm", openVoteCommands("dsm", "a:1:d", time.Now().Add(-time.Second))...)
@@ -111,7 +112,7 @@ func TestKilledClerkLosesNoDeadline(t *testing.T) {
 	t.Parallel()
 
 	retryWithMoreTime(t, func(within time.Duration) bool {
-		env := newTestEnv(t, bus.Options{Listen: "127.0.0.1:0"})
+		env := newTestEnv(t, natsserver.Options{Listen: "127.0.0.1:0"})
 		env.startLedger()
 		env.foundWorkspace("dsm")
 		kill := env.startProcess()
@@ -142,7 +143,7 @@ func TestTimerFiresAfterAServerOutage(t *testing.T) {
 
 	retryWithMoreTime(t, func(within time.Duration) bool {
 		dir := t.TempDir()
-		env := newTestEnv(t, bus.Options{StoreDir: dir, Temporary: true})
+		env := newTestEnv(t, natsserver.Options{StoreDir: dir, Temporary: true})
 		stopLedger := env.startLedger()
 		env.foundWorkspace("dsm")
 		stop := env.startClerk(nil)
@@ -158,7 +159,7 @@ func TestTimerFiresAfterAServerOutage(t *testing.T) {
 		}
 
 		env.waitUntil("the deadline passes", func() bool { return passed(closesAt) })
-		env = newTestEnv(t, bus.Options{StoreDir: dir, Temporary: true})
+		env = newTestEnv(t, natsserver.Options{StoreDir: dir, Temporary: true})
 		env.startLedger()
 		env.startClerk(nil)
 		env.waitUntil("the vote closes", env.closed("dsm", "a:1:d"))
@@ -171,7 +172,7 @@ func TestTimerFiresAfterAServerOutage(t *testing.T) {
 func TestTwoClerksCloseOnce(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -192,7 +193,7 @@ func TestTwoClerksCloseOnce(t *testing.T) {
 func TestDeadlineWaitsForTheLedger(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	stop := env.startLedger()
 	env.foundWorkspace("dsm")
 	closesAt := time.Now().Add(shortDeadline)
@@ -212,7 +213,7 @@ func TestDeadlineWaitsForTheLedger(t *testing.T) {
 
 func TestClerkFollowsNewWorkspaces(t *testing.T) {
 	t.Parallel()
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.startClerk(nil)
 	env.foundWorkspace("late")
@@ -224,7 +225,7 @@ func TestReopenedVoteHasOnlyItsNewDeadline(t *testing.T) {
 	t.Parallel()
 
 	retryWithMoreTime(t, func(within time.Duration) bool {
-		env := newTestEnv(t, bus.Options{})
+		env := newTestEnv(t, natsserver.Options{})
 		env.startLedger()
 		env.foundWorkspace("dsm")
 		env.startClerk(nil)
@@ -256,7 +257,7 @@ func TestReopenedVoteHasOnlyItsNewDeadline(t *testing.T) {
 func TestTimerOfEarlierOpeningClosesNothing(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -279,7 +280,7 @@ func TestTimerOfEarlierOpeningClosesNothing(t *testing.T) {
 func TestTimerIgnoresClosedAndStruckVotes(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -311,7 +312,7 @@ func TestTimerIgnoresClosedAndStruckVotes(t *testing.T) {
 func TestClerkLeavesAmendedVotesOpen(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -345,7 +346,7 @@ func TestClerkLeavesAmendedVotesOpen(t *testing.T) {
 
 func TestClerkWaitsForItsOwnClock(t *testing.T) {
 	t.Parallel()
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	const slow = 1500 * time.Millisecond
@@ -358,7 +359,7 @@ func TestClerkWaitsForItsOwnClock(t *testing.T) {
 
 func TestClerkKeepsDeadlinesOfAFastClock(t *testing.T) {
 	t.Parallel()
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	fastClock := func() time.Time { return time.Now().Add(24 * time.Hour) }
@@ -373,7 +374,7 @@ func TestClerkKeepsDeadlinesOfAFastClock(t *testing.T) {
 func TestFailingTimerDelaysNoOther(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -398,7 +399,7 @@ func TestFailingTimerDelaysNoOther(t *testing.T) {
 func TestStartRefusesTimersWithOtherSettings(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	nc := env.connect(bus.Clerk)
 	js, err := jetstream.New(nc)
 	if err != nil {
@@ -419,7 +420,7 @@ func TestStartRefusesTimersWithOtherSettings(t *testing.T) {
 
 func TestClerkCannotStartWithoutAServer(t *testing.T) {
 	t.Parallel()
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	nc := env.connect(bus.Clerk)
 	env.server.Shutdown()
 	_, err := clerk.Start(t.Context(), clerk.Options{Conn: nc, Logger: env.output.logger()})
@@ -432,7 +433,7 @@ func TestStoppedClerkTakesNoTimers(t *testing.T) {
 	t.Parallel()
 
 	retryWithMoreTime(t, func(within time.Duration) bool {
-		env := newTestEnv(t, bus.Options{})
+		env := newTestEnv(t, natsserver.Options{})
 		env.startLedger()
 		env.foundWorkspace("dsm")
 		stop := env.startClerk(nil)
@@ -472,7 +473,7 @@ func TestStoppedClerkTakesNoTimers(t *testing.T) {
 func TestADisputeWithoutAnAnswerLapses(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)

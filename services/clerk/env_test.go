@@ -20,6 +20,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -56,21 +57,21 @@ func passed(deadline time.Time) bool { return !time.Now().Before(deadline) }
 
 type testEnv struct {
 	*testing.T
-	server   *bus.Server
+	server   *natsserver.Server
 	operator *nats.Conn
 	log      *eventlog.Log
 	timers   jetstream.Stream // as the clerk sees it; see timerStream
 	output   *logBuffer
 }
 
-func newTestEnv(t *testing.T, options bus.Options) *testEnv {
+func newTestEnv(t *testing.T, options natsserver.Options) *testEnv {
 	t.Helper()
 
 	if options.StoreDir == "" {
 		options.StoreDir, options.Temporary = t.TempDir(), true
 	}
 
-	server, err := bus.Start(options)
+	server, err := natsserver.Start(options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -16,7 +17,7 @@ import (
 func TestRestartContinuesAtTheStoredPosition(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	stop := env.startClerk(nil)
@@ -38,7 +39,7 @@ func TestRestartContinuesAtTheStoredPosition(t *testing.T) {
 func TestPositionIsStoredWithoutTimers(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 	env.startClerk(nil)
@@ -66,7 +67,7 @@ func TestPositionOfAnotherLogIsIgnored(t *testing.T) {
 		"unreadable":           `what`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := newTestEnv(t, bus.Options{})
+			env := newTestEnv(t, natsserver.Options{})
 			env.startLedger()
 			env.foundWorkspace("dsm")
 			env.startClerk(nil)() // creates the stream, then stops
@@ -82,7 +83,7 @@ func TestPositionOfAnotherLogIsIgnored(t *testing.T) {
 func TestDamagedLogStopsOnlyItsOwnReader(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.foundWorkspace("dsm")
 
@@ -126,7 +127,7 @@ func TestDamagedLogStopsOnlyItsOwnReader(t *testing.T) {
 func TestManyVotesInManyWorkspacesAllClose(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	workspaces, votes := []string{"w1", "w2", "w3", "w4", "w5"}, []string{"a:1:d1", "a:1:d2", "a:1:d3", "a:1:d4"}
 	for _, ws := range workspaces {

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -17,7 +17,7 @@ import (
 func TestLongWaitCountsFromTheSending(t *testing.T) {
 	t.Parallel()
 
-	env := newTestEnv(t, bus.Options{})
+	env := newTestEnv(t, natsserver.Options{})
 	env.startLedger()
 	env.startClerk(nil)
 	env.foundWorkspace("dsm")

@@ -24,6 +24,7 @@ import (
 	"tavolo/pkg/bus/call/announce"
 	"tavolo/pkg/bus/call/feedcall"
 	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/formats/feed"
 	"tavolo/pkg/ops/outgoing"
@@ -39,7 +40,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // testServer runs the service on a real bus, with stubs for the views whose entries the test defines.
 type testServer struct {
 	t       testing.TB
-	bus     *bus.Server
+	bus     *natsserver.Server
 	service *feeds.Service
 	dir     string
 	views   *nats.Conn
@@ -65,7 +66,7 @@ func newTestServer(t testing.TB) *testServer {
 	}
 
 	var err error
-	if server.bus, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Readers: "127.0.0.1:0"}); err != nil {
+	if server.bus, err = natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Temporary: true, Readers: "127.0.0.1:0"}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.bus.Shutdown)

@@ -14,6 +14,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -46,7 +47,7 @@ func startTwoLedgers(t *testing.T) *fixture {
 func startLedgers(t *testing.T, options ledger.Options) *fixture {
 	t.Helper()
 
-	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -63,7 +63,7 @@ var allowedImports = []struct {
 	{"tavolo/pkg/", sharedAnd(), "a package that services share knows no service"},
 	{
 		"tavolo/pkg/storage/natsfiles", []string{"tavolo/pkg/domain/decider", "tavolo/pkg/storage/atomicfile", "tavolo/pkg/storage/filelock"},
-		"files can be read without a server; package bus uses this one",
+		"files can be read without a server; package natsserver uses this one",
 	},
 	{"tavolo/cmd/tavolo", sharedAnd("tavolo/cmd/", "tavolo/web/", "tavolo/services/", "tavolo/examples"), "the program is the one place where the services meet"},
 	{"tavolo/tests/systemtest", sharedAnd("tavolo/cmd/", "tavolo/web/", "tavolo/services/", "tavolo/examples"), "it starts the whole program for tests"},
@@ -156,7 +156,7 @@ var libraryUsers = []struct {
 	only    []string
 	reason  string
 }{
-	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus", "tavolo/pkg/storage/natsfiles", "tavolo/tests/systemtest"}, "they run the server, and let it write its files"},
+	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus/natsserver", "tavolo/pkg/storage/natsfiles", "tavolo/tests/systemtest"}, "they run the server, and let it write its files"},
 	{"github.com/klauspost/compress", []string{"tavolo/pkg/storage/natsfiles", "tavolo/pkg/formats/export"}, "the framing of the server's snapshots, and fast archives"},
 	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/storage/sqlite", "tavolo/examples/projection"}, "SQLite is opened the one right way"},
 	{

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	. "tavolo/tests/systemtest"
 )
 
@@ -101,7 +102,7 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 	files := []string{"../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml"}
 	want := NormalizeRoles(t, RunProgram(t, append([]string{"audit", "--format", "json"}, files...)...))
 
-	outside, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
+	outside, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}

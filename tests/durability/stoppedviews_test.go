@@ -15,6 +15,7 @@ import (
 
 	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/storage/sqlite"
 	"tavolo/pkg/storage/sqlq"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -157,7 +158,7 @@ func TestStoppedViewSparesOtherDepartments(t *testing.T) {
 
 	t.Run("embedded NATS", func(t *testing.T) { testStoppedView(t, node.Options{}) })
 	t.Run("outside NATS", func(t *testing.T) {
-		outside, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
+		outside, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
 		if err != nil {
 			t.Fatal(err)
 		}

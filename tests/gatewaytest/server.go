@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
@@ -55,7 +55,7 @@ type Server struct {
 	requestsMu sync.Mutex // guards requests; separate from Mu, so that test callbacks can read requests
 	requests   map[string][]proto.Message
 
-	bus *bus.Server
+	bus *natsserver.Server
 	// correlation is that of the latest request to a fake.
 	correlation string
 

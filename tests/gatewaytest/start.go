@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/testkit/testclock"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
@@ -37,7 +38,7 @@ func StartWith(t testing.TB, options gateway.Options, adjustLimits ...func(*gate
 	}
 
 	var err error
-	s.bus, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"})
+	s.bus, err = natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"})
 	s.must(err)
 	t.Cleanup(s.bus.Shutdown)
 	s.startFakes()

@@ -13,18 +13,18 @@ import (
 	"tavolo/cmd/tavolo/monitor"
 	"tavolo/cmd/tavolo/node"
 	"tavolo/cmd/tavolo/terminal"
-	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	. "tavolo/tests/systemtest"
 )
 
 // startWithOutsideServer starts all services in this process, with the log on a NATS server of its own and the example
 // minutes in it. The server stores its files in log/ of the folder store.
-func startWithOutsideServer(t *testing.T) (server *bus.Server, options node.Options, secretsFile, store string) {
+func startWithOutsideServer(t *testing.T) (server *natsserver.Server, options node.Options, secretsFile, store string) {
 	t.Helper()
 
 	dir := t.TempDir()
 	store = filepath.Join(dir, "nats")
-	server, err := bus.Start(bus.Options{
+	server, err := natsserver.Start(natsserver.Options{
 		StoreDir: filepath.Join(store, datadir.LogFolder), Listen: "127.0.0.1:0", Temporary: true,
 	})
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"tavolo/cmd/tavolo/datadir"
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	. "tavolo/tests/systemtest"
 )
 
@@ -38,7 +39,7 @@ type separateServices struct {
 }
 
 func startSeparateServices(t *testing.T) *separateServices {
-	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}

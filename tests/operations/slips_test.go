@@ -15,6 +15,7 @@ import (
 	"tavolo/cmd/tavolo/node"
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/tests/systemtest"
@@ -62,7 +63,7 @@ func TestStart_RefusesKeysWithoutOutsideRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}

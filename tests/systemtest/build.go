@@ -129,7 +129,7 @@ func natsServer() {
 }
 
 const (
-	inMemoryVariable = "TAVOLO_TEST_IN_MEMORY" // allows stores in memory (pkg/bus)
+	inMemoryVariable = "TAVOLO_TEST_IN_MEMORY" // allows stores in memory (pkg/storage/natsfiles)
 	clockVariable    = "TAVOLO_CLOCK_BEHIND"
 )
 

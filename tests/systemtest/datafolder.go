@@ -10,6 +10,7 @@ import (
 	"tavolo/cmd/tavolo/datadir"
 	"tavolo/cmd/tavolo/node"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/storage/natsfiles"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -21,7 +22,7 @@ func BackupFolders(t *testing.T) (data, record, keys, restored string) {
 }
 
 // WriteSecrets returns the passwords of a server's users, and a file secrets.yaml with them.
-func WriteSecrets(t *testing.T, server *bus.Server) (secrets map[string]string, file string) {
+func WriteSecrets(t *testing.T, server *natsserver.Server) (secrets map[string]string, file string) {
 	t.Helper()
 
 	secrets = map[string]string{}

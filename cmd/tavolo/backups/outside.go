@@ -18,6 +18,7 @@ import (
 	"tavolo/cmd/tavolo/natsconfig"
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/storage/atomicfile"
@@ -108,7 +109,7 @@ func (r Restore) restoreRecord(ctx context.Context, t *terminal.Terminal, staged
 // target already had beyond the end of the backup.
 func appendLogs(ctx context.Context, storeDir string, target *eventlog.Log) (commitsBeyondBackup uint64, err error) {
 	// Only a NATS server can read the extracted files, so start a temporary one on them.
-	localServer, err := bus.Start(bus.Options{StoreDir: storeDir, Temporary: true})
+	localServer, err := natsserver.Start(natsserver.Options{StoreDir: storeDir, Temporary: true})
 	if err != nil {
 		return 0, err
 	}

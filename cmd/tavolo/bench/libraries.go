@@ -17,6 +17,7 @@ import (
 	"tavolo/pkg/bus/call"
 	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/bus/call/ledgercall"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/storage/sqlite"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -28,7 +29,7 @@ import (
 // standaloneLog is a NATS server with an event log, but without Tavolo's services. It stores the ballots of a single
 // vote.
 type standaloneLog struct {
-	server       *bus.Server
+	server       *natsserver.Server
 	writerConn   *nats.Conn
 	log          *eventlog.Log
 	version      uint64 // the aggregate version of the single decision in the log
@@ -37,7 +38,7 @@ type standaloneLog struct {
 
 func startStandaloneLog(ctx context.Context, dir string) (_ *standaloneLog, err error) {
 	eventLog := &standaloneLog{}
-	if eventLog.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
+	if eventLog.server, err = natsserver.Start(natsserver.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
 	}
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"tavolo/examples"
-	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/storage/sqlite"
 )
 
@@ -205,7 +205,7 @@ func RunChild(ctx context.Context, p Program, serverKind, dir string, out, log i
 	}
 
 	// Otherwise, run the baseline for an idle server: an empty NATS server and an empty database.
-	server, err := bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"tavolo/cmd/tavolo/datadir"
 	"tavolo/cmd/tavolo/monitor"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/eventlog/logproof"
 	"tavolo/pkg/storage/filelock"
 	"tavolo/services/gateway"
@@ -24,8 +25,8 @@ import (
 
 // Node holds the services that run in this process.
 type Node struct {
-	Server  *bus.Server      // the embedded NATS server; nil with an external one
-	Gateway *gateway.Gateway // nil if the gateway does not run in this process
+	Server  *natsserver.Server // the embedded NATS server; nil with an external one
+	Gateway *gateway.Gateway   // nil if the gateway does not run in this process
 
 	options Options
 	// connect opens a connection to the embedded or external NATS server as the given user.
@@ -112,7 +113,7 @@ func (n *Node) openBus() (err error) {
 		return nil
 	}
 
-	n.Server, err = bus.Start(bus.Options{
+	n.Server, err = natsserver.Start(natsserver.Options{
 		StoreDir: o.path(datadir.LogFolder), Temporary: o.Temporary || o.AllowRAMDisk,
 		Readers: o.FeedsNATS, ReadersCert: o.TLSCert, ReadersKey: o.TLSKey,
 	})

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"tavolo/cmd/tavolo/datadir"
-	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 )
 
 func TestReadersURL(t *testing.T) {
-	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Readers: "127.0.0.1:0"})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Temporary: true, Readers: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +21,7 @@ func TestReadersURL(t *testing.T) {
 	_, port, _ := strings.Cut(server.URL(), "127.0.0.1:")
 	for _, test := range []struct {
 		listen, shown string
-		server        *bus.Server
+		server        *natsserver.Server
 		want          string
 	}{
 		{"", "", server, ""},

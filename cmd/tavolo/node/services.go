@@ -18,6 +18,7 @@ import (
 	"tavolo/cmd/tavolo/sandbox"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/clerkcall"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/formats/signedfigures/regioninbox"
 	"tavolo/pkg/privacy/erasurelist"
 	"tavolo/pkg/privacy/publishedcounts"
@@ -381,7 +382,7 @@ func (n *Node) diskCheck() func() error {
 	return func() error { return cmp.Or(n.logFiles.check(), n.disk.Check()) }
 }
 
-func feedReadersURL(o Options, server *bus.Server) (string, error) {
+func feedReadersURL(o Options, server *natsserver.Server) (string, error) {
 	if o.FeedsNATSURL != "" {
 		return o.FeedsNATSURL, nil
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/eventlog/projection"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -53,7 +54,7 @@ func TestView_StopsBeforeGap(t *testing.T) {
 	t.Parallel()
 
 	store := t.TempDir()
-	env := openTestEnv(t, store, bus.Options{})
+	env := openTestEnv(t, store, natsserver.Options{})
 	env.createLog("damaged", 1)
 	env.createLog("intact", 2)
 
@@ -81,7 +82,7 @@ func TestView_StopsBeforeGap(t *testing.T) {
 	env.server.Shutdown()
 
 	flipBit(t, store, "damaged", ids[39])
-	env = openTestEnv(t, store, bus.Options{})
+	env = openTestEnv(t, store, natsserver.Options{})
 	if last, err := env.reader.Last(t.Context(), "damaged"); err != nil || last != 60 {
 		t.Fatalf("Last = %d, %v; want 60, because the server must not notice the damage", last, err)
 	}
@@ -204,7 +205,7 @@ func TestView_StopsWhenLogWasReplaced(t *testing.T) {
 func TestView_AppliesCommitsOnceAcrossReconnects(t *testing.T) {
 	t.Parallel()
 
-	env := openTestEnv(t, t.TempDir(), bus.Options{})
+	env := openTestEnv(t, t.TempDir(), natsserver.Options{})
 	env.createLog("w", 1)
 	db := newDB(t)
 	view := digestView

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/eventlog/projection"
@@ -38,7 +39,7 @@ func TestMain(m *testing.M) {
 // testEnv is a running server with the connections of the ledger and the views.
 type testEnv struct {
 	testing.TB
-	server     *bus.Server
+	server     *natsserver.Server
 	ledger     *nats.Conn
 	views      *nats.Conn
 	writer     *eventlog.Log
@@ -54,15 +55,15 @@ type workspaceState struct {
 	version map[string]uint64
 }
 
-func newTestEnv(t testing.TB) *testEnv { return openTestEnv(t, t.TempDir(), bus.Options{}) }
+func newTestEnv(t testing.TB) *testEnv { return openTestEnv(t, t.TempDir(), natsserver.Options{}) }
 
-func openTestEnv(t testing.TB, dir string, options bus.Options) *testEnv {
+func openTestEnv(t testing.TB, dir string, options natsserver.Options) *testEnv {
 	t.Helper()
 
 	options.StoreDir = dir
 	env := &testEnv{TB: t, workspaces: map[string]*workspaceState{}}
 	var err error
-	env.server, err = bus.Start(options)
+	env.server, err = natsserver.Start(options)
 	env.must(err)
 	t.Cleanup(env.server.Shutdown)
 

@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/eventlog/projection"
@@ -179,7 +180,7 @@ func projectUntilKilled() {
 func TestViewSurvivesKill(t *testing.T) {
 	t.Parallel()
 
-	env := openTestEnv(t, t.TempDir(), bus.Options{Listen: "127.0.0.1:0"})
+	env := openTestEnv(t, t.TempDir(), natsserver.Options{Listen: "127.0.0.1:0"})
 	env.createLog("w", 7)
 	path := filepath.Join(t.TempDir(), "view.db")
 	random := rand.New(rand.NewPCG(7, 7))

@@ -16,6 +16,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/privacy/sealing"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -34,7 +35,7 @@ type fakePeople struct {
 
 func startFakePeople(t *testing.T) *fakePeople {
 	t.Helper()
-	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}

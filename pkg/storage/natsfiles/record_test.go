@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/storage/natsfiles"
 )
 
@@ -26,7 +27,7 @@ func writeStream(t *testing.T, service, apiPrefix, name, subjectPrefix string, p
 	t.Helper()
 
 	dir := t.TempDir()
-	server, err := bus.Start(bus.Options{StoreDir: dir, Temporary: true})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: dir, Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/storage/natsfiles"
 )
 
@@ -18,7 +19,7 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	server, err := bus.Start(bus.Options{StoreDir: dir})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +145,7 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 		t.Errorf("moved files = %v, want all but the first", moved)
 	}
 
-	if server, err = bus.Start(bus.Options{StoreDir: dir}); err != nil {
+	if server, err = natsserver.Start(natsserver.Options{StoreDir: dir}); err != nil {
 		t.Fatal(err)
 	}
 	if nc, err = server.Connect(bus.Ledger); err != nil {
@@ -173,7 +174,7 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 // Every start reads the whole log. The lower bound ("floor") is reading the same files without checking them.
 func BenchmarkSurvey(b *testing.B) {
 	dir := b.TempDir()
-	server, err := bus.Start(bus.Options{StoreDir: dir, Temporary: true})
+	server, err := natsserver.Start(natsserver.Options{StoreDir: dir, Temporary: true})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -21,6 +21,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call"
 	"tavolo/pkg/bus/call/announce"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/storage/sqlite"
 	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/people"
@@ -35,7 +36,7 @@ var StartTime = time.Date(2026, 3, 5, 9, 30, 0, 0, time.UTC)
 // Server runs the people service on its own NATS server, with a fake clock that the test controls.
 type Server struct {
 	T   testing.TB
-	Bus *bus.Server
+	Bus *natsserver.Server
 	// Gateway and Views are NATS connections with the permissions of the gateway and the views service.
 	Gateway, Views *nats.Conn
 	// Dir is the service's folder.
@@ -57,7 +58,7 @@ func NewServer(t testing.TB, dir string) *Server {
 
 	s := &Server{T: t, Dir: dir, Log: &Log{}}
 	s.SetClock(StartTime)
-	s.Bus = OK(bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"}))(t)
+	s.Bus = OK(natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"}))(t)
 	t.Cleanup(s.Bus.Shutdown)
 
 	connect := func(user string) *nats.Conn { return OK(s.Bus.Connect(user))(t) }

@@ -22,6 +22,7 @@ import (
 	"tavolo/pkg/bus/call"
 	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/bus/natsserver"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decider/decidertest"
@@ -42,7 +43,7 @@ type EndpointsFunc = func(*store.Store) []bus.Endpoint
 // Server is a test fixture with an event log and a store that projects it. Tests append commits directly, without the
 // ledger service.
 type Server struct {
-	Bus   *bus.Server
+	Bus   *natsserver.Server
 	Log   *eventlog.Log
 	Store *store.Store
 	// Seq and Now are the log sequence and the time of the last command that the test executed with Server.Do.
@@ -60,7 +61,7 @@ func New(t testing.TB, features ...EndpointsFunc) *Server {
 	t.Helper()
 	s := &Server{t: t, features: features, Now: decidertest.Now}
 	var err error
-	s.Bus, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
+	s.Bus, err = natsserver.Start(natsserver.Options{StoreDir: t.TempDir(), Temporary: true})
 	must(t, err)
 	t.Cleanup(s.Bus.Shutdown)
 

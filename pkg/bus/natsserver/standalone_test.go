@@ -1,4 +1,4 @@
-package bus
+package natsserver
 
 import (
 	"os"
@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"tavolo/pkg/bus"
 )
 
 func TestOlderConfigurationGetsNewGrants(t *testing.T) {
@@ -15,10 +17,11 @@ func TestOlderConfigurationGetsNewGrants(t *testing.T) {
 			Username: name, Permissions: &server.Permissions{Publish: &server.SubjectPermission{Allow: []string{"old"}}},
 		}
 	}
-	gateway, stranger := user(Gateway), user("stranger")
+	gateway, stranger := user(bus.Gateway), user("stranger")
 	addNewGrants([]*server.User{gateway, stranger})
 
-	want := slices.Compact(slices.Sorted(slices.Values(append([]string{"old"}, grants[Gateway].Publish...))))
+	grant, _ := bus.GrantOf(bus.Gateway)
+	want := slices.Compact(slices.Sorted(slices.Values(append([]string{"old"}, grant.Publish...))))
 	if got := gateway.Permissions.Publish.Allow; !slices.Equal(got, want) {
 		t.Errorf("the gateway may publish to %v, want %v", got, want)
 	}
@@ -27,7 +30,7 @@ func TestOlderConfigurationGetsNewGrants(t *testing.T) {
 	}
 }
 
-func TestRunServer_ListensOnLoopbackOutsideCluster(t *testing.T) {
+func TestRun_ListensOnLoopbackOutsideCluster(t *testing.T) {
 	for _, test := range []struct{ name, config, want string }{
 		{"no address", "", "127.0.0.1"},
 		{"only a port", "port: 4333", "127.0.0.1"},

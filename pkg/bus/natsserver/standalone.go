@@ -1,4 +1,4 @@
-package bus
+package natsserver
 
 import (
 	"context"
@@ -8,17 +8,18 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/storage/filelock"
 	"tavolo/pkg/storage/natsfiles"
 )
 
-// RunServer runs a NATS server from a configuration file until ctx ends, as the program nats-server would. It stores
+// Run runs a NATS server from a configuration file until ctx ends, as the program nats-server would. It stores
 // the streams in storeDir and logs to standard error. Its errors have the same codes as those of Start.
 //
-// After a failed disk write, nats-server stops the affected replica for good and lives on. RunServer then ends with an
+// After a failed disk write, nats-server stops the affected replica for good and lives on. Run then ends with an
 // error, so that the service manager restarts it and the replica catches up.
-func RunServer(ctx context.Context, configFile, storeDir string) error {
+func Run(ctx context.Context, configFile, storeDir string) error {
 	opts, err := readServerOptions(configFile)
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ func RunServer(ctx context.Context, configFile, storeDir string) error {
 }
 
 // readServerOptions lets a server outside a cluster listen on the loopback address, unless the file names a host. NATS
-// would listen on every address, although the file of WriteConfig has no TLS.
+// would listen on every address, although the file of bus.WriteConfig has no TLS.
 func readServerOptions(configFile string) (*server.Options, error) {
 	opts, err := server.ProcessConfigFile(configFile)
 	if err != nil {
@@ -95,7 +96,7 @@ func addNewGrants(users []*server.User) {
 	}
 
 	for _, user := range users {
-		if grant, isService := grants[user.Username]; isService && user.Permissions != nil {
+		if grant, isService := bus.GrantOf(user.Username); isService && user.Permissions != nil {
 			extend(user.Permissions.Publish, grant.Publish)
 			extend(user.Permissions.Subscribe, grant.Subscribe)
 		}

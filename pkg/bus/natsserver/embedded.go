@@ -1,30 +1,34 @@
-package bus
+// Package natsserver runs the NATS server of package bus, either embedded in the services' process (Start) or as a
+// process of its own (Run). It is apart from package bus so that a client of the bus need not link the server.
+//
+// The package guarantees that:
+//
+//   - JetStream syncs every write before it acknowledges it, so a power cut loses no acknowledged data.
+//   - Only one process at a time opens a store directory.
+//   - The embedded server gives every user a new random password at each start. In-process connections authenticate
+//     like any other.
+package natsserver
 
 import (
 	"bytes"
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"math"
-	"net"
 	"os"
-	"strconv"
 	"sync"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/storage/filelock"
 	"tavolo/pkg/storage/natsfiles"
 )
 
-const (
-	// readyTimeout limits how long the embedded server may take to open its port after it has recovered its streams.
-	readyTimeout  = 10 * time.Second
-	reconnectWait = 200 * time.Millisecond // pause between a client's attempts to reconnect
-)
+// readyTimeout limits how long the embedded server may take to open its port after it has recovered its streams.
+const readyTimeout = 10 * time.Second
 
 // Options configure the embedded server. Every write is always synced; no option turns that off.
 type Options struct {
@@ -90,16 +94,16 @@ func Start(options Options) (*Server, error) {
 
 // start generates a password for each service, and then creates and starts the NATS server.
 func (s *Server) start(options Options) error {
-	for _, service := range Services() {
+	for _, service := range bus.Services() {
 		s.passwords[service] = rand.Text()
 	}
 
 	if options.Readers != "" {
-		seed, err := NewIssuer()
+		seed, err := bus.NewIssuer()
 		if err != nil {
 			return err
 		}
-		s.passwords[Issuer] = seed
+		s.passwords[bus.Issuer] = seed
 	}
 
 	natsOptions, err := s.serverOptions(options)
@@ -136,7 +140,7 @@ func (s *Server) serverOptions(options Options) (natsOptions *server.Options, er
 	barServicesFromPort := hasFeedReaderPort
 
 	var config bytes.Buffer
-	if err := writeConfig(&config, s.passwords, Services(), barServicesFromPort); err != nil {
+	if err := bus.WriteEmbeddedConfig(&config, s.passwords, barServicesFromPort); err != nil {
 		return nil, err
 	}
 
@@ -154,14 +158,15 @@ func (s *Server) serverOptions(options Options) (natsOptions *server.Options, er
 	natsOptions.DontListen = options.Listen == "" && !hasFeedReaderPort
 	// On a busy machine the services of this process may need longer to sign in than the default allows.
 	if natsOptions.DontListen {
-		natsOptions.AuthTimeout = connectTimeout.Seconds()
+		natsOptions.AuthTimeout = bus.ConnectTimeout.Seconds()
 	}
 
 	switch {
 	case hasFeedReaderPort:
 		natsOptions.Host, natsOptions.Port, natsOptions.TLSConfig, err = feedReadersAddress(options)
 		s.requiresTLS = natsOptions.TLSConfig != nil
-		natsOptions.TLS, natsOptions.TLSTimeout = s.requiresTLS, authTimeoutSeconds
+		natsOptions.TLS = s.requiresTLS
+		natsOptions.TLSTimeout = bus.AuthTimeoutSeconds
 	case options.Listen != "":
 		natsOptions.Host, natsOptions.Port, err = parseListenAddress(options.Listen)
 	}
@@ -169,33 +174,12 @@ func (s *Server) serverOptions(options Options) (natsOptions *server.Options, er
 	return natsOptions, err
 }
 
-func parseListenAddress(address string) (host string, port int, err error) {
-	host, portText, err := net.SplitHostPort(address)
-	if err == nil {
-		port, err = strconv.Atoi(portText)
-	}
-	if err != nil || port < 0 || port > math.MaxUint16 {
-		return "", 0, fmt.Errorf("%w: the address must be host:port, for example 127.0.0.1:4222",
-			decider.Refuse("bus/listen"))
-	}
-	if port == 0 {
-		port = server.RANDOM_PORT
-	}
-
-	return host, port, nil
-}
-
 // Connect opens an in-process connection as the NATS user of the named service. Shutdown closes the connection if the
 // caller has not. An unknown service gives the code bus/no-such-service.
 func (s *Server) Connect(service string) (*nats.Conn, error) {
-	password, ok := s.passwords[service]
-	if !ok {
-		return nil, decider.Refuse("bus/no-such-service", "service", service)
-	}
-
-	nc, err := nats.Connect("", append(connectOptions(service, password), nats.InProcessServer(s.nats))...)
+	nc, err := bus.DialInProcess(s.nats, service, s.passwords[service])
 	if err != nil {
-		return nil, fmt.Errorf("bus: connect %s: %w", service, err)
+		return nil, err
 	}
 
 	s.mu.Lock()
@@ -217,7 +201,7 @@ func (s *Server) URL() string {
 }
 
 // Password returns the password that a service has in this run, so that it can be passed to a child process. For the
-// name Issuer, it returns the private key that signs the credentials of feed readers. For an unknown name it returns
+// name bus.Issuer, it returns the private key that signs the credentials of feed readers. For an unknown name it returns
 // "".
 func (s *Server) Password(service string) string { return s.passwords[service] }
 
