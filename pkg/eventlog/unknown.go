@@ -12,8 +12,32 @@ import (
 
 // messageSchema lists the known fields of a protobuf message type, for a fast scan of its wire format.
 type messageSchema struct {
-	name   string
-	fields []*fieldSchema // by field number; nil for unknown fields
+	name       string
+	lowFields  []*fieldSchema                    // by field number, up to maxLowNumber; nil for an unknown field
+	highFields map[protowire.Number]*fieldSchema // all others
+}
+
+// maxLowNumber bounds the slices of fields, which are faster than maps. Protobuf allows numbers above 500 million.
+const maxLowNumber = 255
+
+func (s *messageSchema) addField(number protowire.Number, field *fieldSchema) {
+	if number > maxLowNumber {
+		s.highFields[number] = field
+		return
+	}
+
+	for len(s.lowFields) <= int(number) {
+		s.lowFields = append(s.lowFields, nil)
+	}
+	s.lowFields[number] = field
+}
+
+// field returns nil for an unknown number.
+func (s *messageSchema) field(number protowire.Number) *fieldSchema {
+	if int(number) < len(s.lowFields) {
+		return s.lowFields[number]
+	}
+	return s.highFields[number]
 }
 
 // fieldSchema describes the valid encodings of one protobuf field.
@@ -24,10 +48,6 @@ type fieldSchema struct {
 	enumValues  map[int32]bool // for an enumeration, else nil
 	enumName    string
 }
-
-// maxFieldNumber is the upper bound on protobuf field numbers, which index a slice. The field numbers of events are in
-// the hundreds.
-const maxFieldNumber = 1 << 12
 
 // commitSchema lists every field and enum value that this version of Tavolo knows in a commit.
 var commitSchema = buildMessageSchema(
@@ -43,18 +63,12 @@ func buildMessageSchema(
 		return existing
 	}
 
-	schema := &messageSchema{name: string(descriptor.Name())}
+	schema := &messageSchema{name: string(descriptor.Name()), highFields: map[protowire.Number]*fieldSchema{}}
 	cache[descriptor.FullName()] = schema
 
 	for i := range descriptor.Fields().Len() {
 		field := descriptor.Fields().Get(i)
-		if field.Number() >= maxFieldNumber {
-			panic("eventlog: the field number of " + string(field.FullName()) + " is too large")
-		}
-		for len(schema.fields) <= int(field.Number()) {
-			schema.fields = append(schema.fields, nil)
-		}
-		schema.fields[field.Number()] = buildFieldSchema(field, cache)
+		schema.addField(field.Number(), buildFieldSchema(field, cache))
 	}
 
 	return schema
@@ -104,10 +118,7 @@ func (s *messageSchema) findUnknown(data []byte) string {
 		}
 
 		data = data[tagLength:]
-		var field *fieldSchema
-		if int(number) < len(s.fields) {
-			field = s.fields[number]
-		}
+		field := s.field(number)
 		if field == nil || !field.acceptsWireType(wire) {
 			return "an unknown field in " + s.name
 		}
