@@ -91,7 +91,7 @@ func (b *backgroundCheckpointer) stop() error {
 	b.mu.Unlock()
 
 	b.tasks.Wait()
-	return b.db.Close()
+	return closePool(b.db)
 }
 
 func newBackgroundCheckpointer(path string, options Options) *backgroundCheckpointer {

@@ -58,6 +58,8 @@ const (
 	checkpointWait = 50 * time.Millisecond
 	// checkpointRetryDelay is the pause before EmptyLog retries when a reader blocks the checkpoint.
 	checkpointRetryDelay = 2 * checkpointWait
+	// closeTimeout limits how long Close waits for a connection that its user never returns.
+	closeTimeout = 30 * time.Second
 	// maxWALBytes is the size to which the write-ahead log shrinks after a checkpoint. A single long read can make
 	// it grow beyond that.
 	maxWALBytes = 16 << 20
@@ -320,11 +322,29 @@ func (db *DB) Rewrite(ctx context.Context) error {
 	return db.EmptyLog(ctx)
 }
 
-// Close closes all connections; the last one empties the write-ahead log. It may be called more than once.
+// Close returns when all connections are closed; the last one empties the write-ahead log. It may be called more than
+// once.
 func (db *DB) Close() error {
 	db.delayed.stop()
 	// The writer must be last, because a read-only connection cannot empty the log.
-	return errors.Join(db.checkpointer.stop(), db.readers.Close(), db.writer.Close())
+	return errors.Join(db.checkpointer.stop(), closePool(db.readers), closePool(db.writer))
+}
+
+// closePool waits for the connections that are still in use, which sql.DB.Close does not. The transaction of a
+// cancelled context keeps its connection until a goroutine of database/sql has rolled it back, and that package
+// announces neither step.
+func closePool(pool *sql.DB) error {
+	err := pool.Close()
+
+	deadline := time.Now().Add(closeTimeout)
+	for pool.Stats().OpenConnections > 0 {
+		if time.Now().After(deadline) {
+			return errors.Join(err, errors.New("sqlite: close database: a transaction or its rows are still open"))
+		}
+		time.Sleep(time.Millisecond)
+	}
+
+	return err
 }
 
 func connectionPragmas(options Options, cacheKiB int) []string {
