@@ -126,7 +126,7 @@ type Door struct {
 	nc           *nats.Conn                                         // carries this authorizer's NATS traffic
 	signingKey   nkeys.KeyPair                                      // signs the JWTs of authorized NATS clients
 	checkLogin   func(context.Context, Newcomer) (Admission, error) // accepts or rejects a connecting client
-	authRequests *nats.Subscription                                 // gets the requests to authorize a new client
+	authRequests *Subscription                                      // gets the requests to authorize a new client
 	failedLogins failedAttempts                                     // rate-limits clients that fail authorization
 
 	mu          sync.Mutex
@@ -161,16 +161,16 @@ func OpenDoor(
 		nc: nc, signingKey: signingKey, checkLogin: checkLogin, connections: map[string][]readerConnection{},
 	}
 	const queueGroup = Herald
-	if authorizer.authRequests, err = nc.QueueSubscribe(
-		authCalloutSubject, queueGroup, authorizer.authorize); err != nil {
-		return nil, fmt.Errorf("bus: subscribe to authorization requests: %w", err)
+	authorizer.authRequests, err = subscribeInGroup(nc, authCalloutSubject, queueGroup, authorizer.authorize)
+	if err != nil {
+		return nil, err
 	}
 
 	return authorizer, nc.Flush()
 }
 
 // Close stops the authorizer, so that no new feed client can log in. Existing connections stay open.
-func (d *Door) Close() { _ = d.authRequests.Unsubscribe() } // fails only when the connection is already closed
+func (d *Door) Close() { d.authRequests.Stop() }
 
 // authorize answers one authorization request of the NATS server, with a signed user JWT or with an error. It does not
 // answer a client that has failed too often.

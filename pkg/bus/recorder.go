@@ -47,6 +47,10 @@ type Recorder struct {
 	nc                   *nats.Conn
 	previousBatchTimeout time.Duration // how long a batch waits for the response to the previous batch
 
+	ctx     context.Context // ends with Close
+	cancel  context.CancelFunc
+	senders sync.WaitGroup
+
 	mu sync.Mutex // guards queues
 	// queues has the unsent ballots of each vote. A vote has an entry, even an empty one, as long as its sendAll
 	// goroutine runs.
@@ -77,9 +81,18 @@ type queuedBallot struct {
 	err     error
 }
 
-// NewRecorder returns a Recorder that sends over nc. It needs no closing.
+// NewRecorder returns a Recorder that sends over nc.
 func NewRecorder(nc *nats.Conn) *Recorder {
-	return &Recorder{nc: nc, previousBatchTimeout: defaultPreviousBatchTimeout, queues: map[voteKey][]*queuedBallot{}}
+	r := &Recorder{nc: nc, previousBatchTimeout: defaultPreviousBatchTimeout, queues: map[voteKey][]*queuedBallot{}}
+	r.ctx, r.cancel = context.WithCancel(context.Background())
+	return r
+}
+
+// Close cancels the requests whose callers have stopped waiting, and waits for their end. It must follow the last call
+// of Record.
+func (r *Recorder) Close() {
+	r.cancel()
+	r.senders.Wait()
 }
 
 // Record sends a command for execution and returns its receipt. A ballot may be batched with concurrent ballots of the
@@ -124,7 +137,7 @@ func (r *Recorder) enqueue(vote voteKey, ballot *queuedBallot) {
 	queue, isSenderRunning := r.queues[vote] // the entry exists only while a goroutine is sending this queue
 	r.queues[vote] = append(queue, ballot)
 	if !isSenderRunning {
-		go r.sendAll(vote)
+		r.senders.Go(func() { r.sendAll(vote) })
 	}
 }
 
@@ -134,10 +147,10 @@ func (r *Recorder) sendAll(vote voteKey) {
 	estimatedVoters := 0
 	for batch := r.takeBatch(vote); batch != nil; batch = r.takeBatch(vote) {
 		done := make(chan struct{})
-		go func() {
+		r.senders.Go(func() {
 			defer close(done)
 			r.sendBatch(vote, batch)
-		}()
+		})
 
 		select {
 		case <-done:
@@ -235,13 +248,15 @@ func (r *Recorder) castSeveral(vote voteKey, batch []*queuedBallot) (*commandv1.
 
 	// Detach the context, so that one caller's cancellation does not fail the other ballots. RequestTimeout still
 	// applies.
-	ctx := context.WithoutCancel(batch[0].ctx)
+	ctx, cancel := context.WithCancel(context.WithoutCancel(batch[0].ctx))
+	defer cancel()
+	stopWatchingClose := context.AfterFunc(r.ctx, cancel)
+	defer stopWatchingClose()
+
 	if !vote.isSecret {
 		return Call(ctx, r.nc, ledgercall.Ballots(vote.workspace), &commandv1.CommandBatch{Ballots: cmds})
 	}
 
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	for _, ballot := range batch {
 		stop := context.AfterFunc(ballot.ctx, cancel)
 		defer stop()

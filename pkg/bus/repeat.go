@@ -2,6 +2,7 @@ package bus
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -51,11 +52,13 @@ func requestRepeatedly(ctx context.Context, nc *nats.Conn, msg *nats.Msg) (*nats
 // starts a new attempt retryPause after a transient error, and also whenever resendAfter passes without a result.
 // Attempts can therefore overlap, and the first final result wins.
 //
-// attempt must return when its context ends. If ctx ends, repeat returns the error of an attempt that was still
-// running, or else the last transient error.
+// attempt must return when its context ends, because repeat waits for all attempts. If ctx ends, repeat returns the
+// error of an attempt that was still running, or else the last transient error.
 func repeat[T any](
 	ctx context.Context, resendAfter time.Duration, isTransient func(error) bool, attempt func(context.Context) (T, error),
 ) (T, error) {
+	var attempts sync.WaitGroup
+	defer attempts.Wait()
 	attemptCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -75,7 +78,7 @@ func repeat[T any](
 		}
 	}
 
-	go runAttempt()
+	attempts.Go(runAttempt)
 	resendTimer := time.NewTimer(resendAfter)
 	defer resendTimer.Stop()
 
@@ -97,7 +100,7 @@ func repeat[T any](
 			hasTimeLeft := !hasDeadline || time.Until(deadline) > retryPause
 			if ctx.Err() == nil && hasTimeLeft {
 				runningAttempts++
-				go runAttempt()
+				attempts.Go(runAttempt)
 				resendTimer.Reset(resendAfter)
 			}
 		case <-ctxDone:

@@ -10,13 +10,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/ops/inflight"
 	"tavolo/pkg/storage/failedwrites"
 )
 
@@ -67,9 +67,9 @@ func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (s
 	}
 
 	if name == Views {
-		if s.cancelSubscription, err = nc.Subscribe(cancelSubject, s.cancellations.receive); err != nil {
+		if s.cancelSubscription, err = Subscribe(nc, cancelSubject, s.cancellations.receive); err != nil {
 			s.stop()
-			return nil, fmt.Errorf("bus: subscribe service %s to subject %s: %w", name, cancelSubject, err)
+			return nil, err
 		}
 	}
 
@@ -93,11 +93,9 @@ type dispatcher struct {
 	semaphore chan struct{} // holds one token for each running request
 
 	cancellations      *cancellations
-	cancelSubscription *nats.Subscription // nil in a service without queries
+	cancelSubscription *Subscription // nil in a service without queries
 
-	mu       sync.Mutex // guards stopping, and prevents running.Add after stop has begun
-	stopping bool
-	running  sync.WaitGroup
+	requests inflight.Gate
 }
 
 // startRequest blocks while the maximum number of requests is running, so that further requests wait in the queue of
@@ -114,7 +112,7 @@ func (s *dispatcher) startRequest(request micro.Request, handler Handler) {
 	}
 
 	s.semaphore <- struct{}{}
-	if !s.registerRequest() {
+	if !s.requests.Enter() {
 		<-s.semaphore
 		s.respond(request, nil, decider.Refuse(CodeUnavailable, "service", s.name))
 		return
@@ -129,18 +127,7 @@ func (s *dispatcher) startRequest(request micro.Request, handler Handler) {
 
 func (s *dispatcher) releaseRequest() {
 	<-s.semaphore
-	s.running.Done()
-}
-
-// registerRequest counts a request as running. It returns false if the service is stopping.
-func (s *dispatcher) registerRequest() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.stopping {
-		return false
-	}
-	s.running.Add(1)
-	return true
+	s.requests.Leave()
 }
 
 // metadata holds the subject and the parsed headers of a request. The handler receives them through its context.
@@ -256,18 +243,13 @@ func (s *dispatcher) respond(request micro.Request, data []byte, err error) {
 }
 
 func (s *dispatcher) stop() {
-	s.mu.Lock()
-	s.stopping = true
-	s.mu.Unlock()
-
+	s.requests.Close()
 	if err := s.micro.Stop(); err != nil {
 		slog.Error("bus: failed to stop service", "service", s.name, "error", err)
 	}
 
-	s.running.Wait()
-	if s.cancelSubscription != nil {
-		_ = s.cancelSubscription.Unsubscribe() // fails only if it has ended already
-	}
+	s.requests.Drain()
+	s.cancelSubscription.Stop()
 	_ = s.nc.Flush() // waits until the server has the last responses; fails only on a closed connection
 }
 

@@ -102,6 +102,8 @@ type Log struct {
 	js       jetstream.JetStream
 	replicas int
 
+	groupSenders sync.WaitGroup
+
 	mu      sync.Mutex         // guards writers
 	writers map[string]*writer // by workspace
 }

@@ -153,9 +153,13 @@ func (w *writer) finishDirectSend() {
 	defer w.mu.Unlock()
 	w.sending = len(w.queue) > 0
 	if w.sending {
-		go w.sendGroups()
+		w.log.groupSenders.Go(w.sendGroups)
 	}
 }
+
+// AwaitAppends returns when no commit is being sent any more. Sending goes on after an append's context has ended. It
+// must follow the last append.
+func (l *Log) AwaitAppends() { l.groupSenders.Wait() }
 
 // dequeue removes an append from the queue. It returns false if the append is already being sent.
 func (w *writer) dequeue(queued *queuedAppend) bool {

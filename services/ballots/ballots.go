@@ -116,7 +116,7 @@ type Service struct {
 	areLogsReconciled bool
 
 	stopServing         func()
-	commitNotifications *nats.Subscription // calls wakeAfterCommit
+	commitNotifications *bus.Subscription  // calls wakeAfterCommit
 	wakeup              chan struct{}      // makes watch run reconcileAll at once
 	cancel              context.CancelFunc // stops watch
 	done                chan struct{}      // closed when watch has returned
@@ -152,9 +152,15 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 	if s.keys, err = openKeys(o.Dir, o.KEK); err != nil {
 		return nil, err
 	}
+	defer func() {
+		if err != nil {
+			s.commitNotifications.Stop()
+			err = errors.Join(err, s.keys.db.Close())
+		}
+	}()
 
 	if err := s.checkBoxes(ctx, o.AcceptsLoss); err != nil {
-		return nil, errors.Join(err, s.keys.db.Close())
+		return nil, err
 	}
 	if err := s.reconcileAll(ctx); err != nil {
 		s.logger.Warn("ballots: failed to finish closing votes at startup; will retry", "error", err)
@@ -163,7 +169,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, fmt.Errorf("ballots: failed to delete leftover ballots of finished votes: %w", err)
 	}
 
-	if s.commitNotifications, err = o.Conn.Subscribe(announce.AnyInitiative, s.wakeAfterCommit); err != nil {
+	if s.commitNotifications, err = bus.Subscribe(o.Conn, announce.AnyInitiative, s.wakeAfterCommit); err != nil {
 		return nil, fmt.Errorf("ballots: subscribe to commit notifications: %w", err)
 	}
 	s.stopServing, err = bus.ServeEndpoints(o.Conn, bus.Ballots, o.Version,
@@ -184,7 +190,10 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 // Stop waits for requests in progress and closes the key store.
 func (s *Service) Stop() error {
 	s.stopServing()
-	_ = s.commitNotifications.Unsubscribe() // the connection closes anyway
+	s.identifiedBatcher.wait()
+	s.anonymousBatcher.wait()
+
+	s.commitNotifications.Stop()
 	s.cancel()
 	<-s.done
 	return s.keys.db.Close()

@@ -32,6 +32,8 @@ type batcher[Key comparable, Request, Result any] struct {
 	// arrivesBatched omits batchPause. A sender of whole batches waits for each result, so a pause would collect nothing.
 	arrivesBatched bool
 
+	runners sync.WaitGroup
+
 	mu sync.Mutex // guards queues
 	// queues has the waiting requests of each key. An entry exists, possibly empty, exactly while runAll is running for
 	// that key.
@@ -80,11 +82,15 @@ func (b *batcher[Key, Request, Result]) enqueue(
 	waiting, isRunning := b.queues[key]
 	b.queues[key] = append(waiting, entries...)
 	if !isRunning {
-		go b.runAll(key)
+		b.runners.Go(func() { b.runAll(key) })
 	}
 
 	return entries
 }
+
+// wait returns when all batches have run, also those whose callers have stopped waiting. It must follow the last
+// request.
+func (b *batcher[Key, Request, Result]) wait() { b.runners.Wait() }
 
 func (b *batcher[Key, Request, Result]) runAll(key Key) {
 	for batch := b.take(key); batch != nil; batch = b.take(key) {

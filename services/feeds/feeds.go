@@ -102,7 +102,7 @@ type Service struct {
 	ctx                 context.Context // ends with Stop
 	cancel              context.CancelFunc
 	workers             sync.WaitGroup
-	changeNotifications *nats.Subscription
+	changeNotifications *bus.Subscription
 	stopEndpoints       func()
 	stopRouter          func()
 
@@ -153,7 +153,7 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 func (s *Service) startWork(ctx context.Context) (err error) {
 	s.index = newEntryIndex(s.store, s.options.Conn, s.clock, s.entryIDHost)
 
-	s.changeNotifications, err = s.options.Conn.Subscribe(announce.AnyInitiative, func(msg *nats.Msg) {
+	s.changeNotifications, err = bus.Subscribe(s.options.Conn, announce.AnyInitiative, func(msg *nats.Msg) {
 		// The "calm" header marks frequent, minor changes, such as a ballot or a raised hand. They affect no feed.
 		isMinorChange := msg.Header.Get(bus.HeaderCalm) != ""
 		if !isMinorChange {
@@ -199,9 +199,7 @@ func (s *Service) shutdown() error {
 	if s.natsReaders != nil {
 		s.natsReaders.stop()
 	}
-	if s.changeNotifications != nil {
-		_ = s.changeNotifications.Unsubscribe() // fails only if the connection is closed
-	}
+	s.changeNotifications.Stop()
 
 	s.cancel()
 	s.workers.Wait()

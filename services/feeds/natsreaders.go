@@ -49,7 +49,7 @@ type natsReaders struct {
 	nc      *nats.Conn
 	// authenticator is the NATS auth callout, which checks the token of each client that connects.
 	authenticator *bus.Door
-	subscription  *nats.Subscription
+	subscription  *bus.Subscription
 
 	mu             sync.Mutex
 	requests       map[string]map[string]*readerRequest // by subscription and reply subject
@@ -66,11 +66,11 @@ func startNATSReaders(service *Service) (*natsReaders, error) {
 	}
 
 	var err error
-	if server.subscription, err = server.nc.Subscribe(bus.Asks, server.handleRequest); err != nil {
+	if server.subscription, err = bus.Subscribe(server.nc, bus.Asks, server.handleRequest); err != nil {
 		return nil, wrap("subscribe to requests of readers", err)
 	}
 	if server.authenticator, err = bus.OpenDoor(server.nc, service.options.IssuerSeed, server.admit); err != nil {
-		_ = server.subscription.Unsubscribe() // fails only if the connection is closed
+		server.subscription.Stop()
 		return nil, err
 	}
 
@@ -79,7 +79,7 @@ func startNATSReaders(service *Service) (*natsReaders, error) {
 
 func (n *natsReaders) stop() {
 	n.authenticator.Close()
-	_ = n.subscription.Unsubscribe() // fails only if the connection is closed
+	n.subscription.Stop()
 }
 
 // admit decides whether a reader may connect to NATS, which requires a valid token.
@@ -119,10 +119,6 @@ func (n *natsReaders) handleRequest(msg *nats.Msg) {
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
-
-	if n.service.ctx.Err() != nil {
-		return
-	}
 
 	if n.limiters[subscriptionID] == nil {
 		n.limiters[subscriptionID] = rate.NewLimiter(requestsPerSecond, requestBurst)

@@ -41,6 +41,7 @@ import (
 
 	"tavolo/pkg/eventlog/logproof"
 	"tavolo/pkg/ops/health"
+	"tavolo/pkg/ops/inflight"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
@@ -167,6 +168,7 @@ type Gateway struct {
 	server   *http.Server
 	listener net.Listener
 	serving  sync.WaitGroup
+	handlers inflight.Gate
 }
 
 // readyTimeout limits how long /readyz and /status wait for the services. It is shorter than the timeout of
@@ -204,6 +206,9 @@ func Start(options Options) (*Gateway, error) {
 		g.cancel()
 		if g.hub != nil {
 			g.hub.Close(context.Background())
+		}
+		if g.files != nil {
+			g.files.StopListening()
 		}
 		return nil, errors.Join(err, g.listener.Close())
 	}
@@ -295,7 +300,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 		return err
 	}
 
-	g.server = g.edge.Server(handler)
+	g.server = g.edge.Server(g.untilStopped(handler))
 	g.serving.Go(func() {
 		if err := g.server.Serve(g.listener); !errors.Is(err, http.ErrServerClosed) {
 			options.Logger.Error("gateway: HTTP server failed", "error", err)
@@ -304,6 +309,19 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	g.serving.Go(g.files.RemoveAllWithdrawnDocuments)
 
 	return nil
+}
+
+// untilStopped lets Stop wait for every handler. The HTTP server waits neither for those that have hijacked their
+// connections, nor for any once it is closed by force.
+func (g *Gateway) untilStopped(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !g.handlers.Enter() {
+			panic(http.ErrAbortHandler) // the connection is closed already
+		}
+		defer g.handlers.Leave()
+
+		next.ServeHTTP(w, r)
+	})
 }
 
 // Addr returns the listening address, host:port.
@@ -327,9 +345,8 @@ func (g *Gateway) Stop(ctx context.Context) error {
 		err = errors.Join(err, g.server.Close())
 	}
 
-	// Shutdown does not wait for streaming responses, because they hijack their connections. Each stream ends within
-	// streamWriteTimeout.
-	g.files.WaitForStreams()
+	g.handlers.Drain()
+	g.api.Close()
 	g.serving.Wait()
 	return err
 }

@@ -63,7 +63,7 @@ type Ledger struct {
 
 	checkNewWorkspace func(workspace string) error
 
-	stop func()
+	stopServing func()
 }
 
 // Start subscribes to commands and handles them until Stop.
@@ -91,13 +91,17 @@ func Start(o Options) (*Ledger, error) {
 	// The same subject receives commands, combined ballots and write probes. Their responses have different types, so
 	// handleRequest works on raw bytes.
 	handlers := map[string]bus.Handler{ledgercall.Service.Wildcard(): l.handleRequest}
-	l.stop, err = bus.Serve(o.Conn, bus.Ledger, o.Version, handlers)
+	l.stopServing, err = bus.Serve(o.Conn, bus.Ledger, o.Version, handlers)
 
 	return l, err
 }
 
-// Stop stops accepting commands and waits for those in progress.
-func (l *Ledger) Stop() { l.stop() }
+// Stop stops accepting commands and waits for those in progress, also if their callers have stopped waiting.
+func (l *Ledger) Stop() {
+	l.stopServing()
+	l.queues.laterRounds.Wait()
+	l.log.AwaitAppends()
+}
 
 func (l *Ledger) handleRequest(ctx context.Context, data []byte) ([]byte, error) {
 	batch := &commandv1.CommandBatch{}

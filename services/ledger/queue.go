@@ -34,6 +34,8 @@ import (
 type queues struct {
 	mu          sync.Mutex
 	byAggregate map[aggregateRef]*[]*queuedCommand
+	// laterRounds can outlast the requests whose commands they handle.
+	laterRounds sync.WaitGroup
 }
 
 // aggregateRef identifies an aggregate together with its workspace.
@@ -95,11 +97,11 @@ func (l *Ledger) enqueue(target aggregateRef, commands ...*queuedCommand) {
 	// Handle only the first round here, so that the caller does not wait for later arrivals.
 	l.handleQueued(target, l.takeQueued(target))
 	if nextRound := l.takeQueued(target); nextRound != nil {
-		go func() {
+		l.queues.laterRounds.Go(func() {
 			for ; nextRound != nil; nextRound = l.takeQueued(target) {
 				l.handleQueued(target, nextRound)
 			}
-		}()
+		})
 	}
 }
 

@@ -64,7 +64,6 @@ func Start(ctx context.Context, options Options) (*Node, error) {
 	}
 	if err != nil {
 		err = errors.Join(err, n.Close())
-		n.closeConnections()
 		if _, isUnfinished := errors.AsType[unfinishedErasureError](err); isUnfinished {
 			return Start(ctx, options)
 		}
@@ -175,17 +174,18 @@ func (n *Node) onClose(cleanup func() error) { n.cleanups = append(n.cleanups, c
 
 func (n *Node) stopOnClose(stop func()) { n.onClose(func() error { stop(); return nil }) }
 
-// Close stops the services in reverse order, so that each stops before the services that it calls. Then it releases
-// the data folder.
+// Close stops the services in reverse order, so that each stops before the services that it calls. Then it closes
+// their connections, and releases the data folder.
 func (n *Node) Close() (err error) {
 	for _, cleanup := range slices.Backward(n.cleanups) {
 		err = errors.Join(err, cleanup())
 	}
 	n.cleanups = nil
 
-	if n.Server != nil {
-		n.closeConnections()
+	for _, nc := range n.conns {
+		nc.Close()
 	}
+	n.conns = nil
 
 	if n.lock != nil {
 		err = errors.Join(err, filelock.Release(n.lock))
@@ -193,10 +193,4 @@ func (n *Node) Close() (err error) {
 	}
 
 	return err
-}
-
-func (n *Node) closeConnections() {
-	for _, nc := range n.conns {
-		nc.Close()
-	}
 }

@@ -45,7 +45,7 @@ const (
 // feedState holds the rate limits and the open streams of feed readers, and notifies the streams of new entries.
 type feedState struct {
 	requestLimiter    *edge.Buckets
-	subscription      *nats.Subscription
+	subscription      *bus.Subscription
 	announcementCount atomic.Uint64 // how often the feeds service has announced new entries
 
 	mu      sync.Mutex
@@ -53,7 +53,6 @@ type feedState struct {
 	// streamsByToken counts the open streams of each token. The key is the token's hash in hex.
 	streamsByToken map[string]int
 	streamCount    int
-	openStreams    sync.WaitGroup
 }
 
 func newFeedState(nc *nats.Conn, maxTrackedTokens int) (*feedState, error) {
@@ -63,7 +62,7 @@ func newFeedState(nc *nats.Conn, maxTrackedTokens int) (*feedState, error) {
 	}
 
 	var err error
-	f.subscription, err = nc.Subscribe(announce.FeedEntries, func(*nats.Msg) {
+	f.subscription, err = bus.Subscribe(nc, announce.FeedEntries, func(*nats.Msg) {
 		f.announcementCount.Add(1)
 
 		f.mu.Lock()
@@ -97,13 +96,11 @@ func (fl *Files) openStream(r *http.Request, tokenHash []byte) (ctx context.Cont
 
 	state.streamsByToken[tokenKey]++
 	state.streamCount++
-	state.openStreams.Add(1)
 
 	ctx, cancel := context.WithCancel(r.Context())
 	stopWatchingShutdown := context.AfterFunc(fl.Ctx, cancel)
 
 	return ctx, func() {
-		defer state.openStreams.Done()
 		stopWatchingShutdown()
 		cancel()
 
@@ -117,10 +114,7 @@ func (fl *Files) openStream(r *http.Request, tokenHash []byte) (ctx context.Cont
 }
 
 // StopListening unsubscribes from the announcements of new feed entries.
-func (fl *Files) StopListening() { _ = fl.feedState.subscription.Unsubscribe() }
-
-// WaitForStreams returns when all streams have ended.
-func (fl *Files) WaitForStreams() { fl.feedState.openStreams.Wait() }
+func (fl *Files) StopListening() { fl.feedState.subscription.Stop() }
 
 // feedEvents streams entries as server-sent events. Each event's id is the number of its entry, which a client sends
 // back as Last-Event-ID when it reconnects.

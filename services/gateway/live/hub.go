@@ -2,7 +2,6 @@ package live
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -28,8 +27,8 @@ type Hub struct {
 	Config
 	ctx                context.Context // canceled by Close
 	cancel             context.CancelFunc
-	changeSubscription *nats.Subscription
-	accessSubscription *nats.Subscription
+	changeSubscription *bus.Subscription
+	accessSubscription *bus.Subscription
 	accessChangeCount  uint64        // how many notifications of changed rights the hub has received
 	missedAccessChange chan struct{} // signals that a notification of changed rights was lost
 	reconnects         chan nats.Status
@@ -79,13 +78,13 @@ func New(config Config) (*Hub, error) {
 	}
 
 	var err error
-	if h.changeSubscription, err = h.Conn.Subscribe(announce.AllChanges, onChange); err != nil {
+	if h.changeSubscription, err = bus.Subscribe(h.Conn, announce.AllChanges, onChange); err != nil {
 		return nil, fmt.Errorf("gateway: subscribe to change notifications: %w", err)
 	}
 
-	if h.accessSubscription, err = h.Conn.Subscribe(announce.AnyAccessChange, h.handleAccessChange); err != nil {
-		err = fmt.Errorf("gateway: subscribe to permission changes: %w", err)
-		return nil, errors.Join(err, h.changeSubscription.Unsubscribe())
+	if h.accessSubscription, err = bus.Subscribe(h.Conn, announce.AnyAccessChange, h.handleAccessChange); err != nil {
+		h.changeSubscription.Stop()
+		return nil, fmt.Errorf("gateway: subscribe to permission changes: %w", err)
 	}
 
 	if err := h.Conn.Flush(); err != nil { // ensures that the subscriptions are active before New returns
@@ -225,7 +224,8 @@ func (h *Hub) Close(ctx context.Context) {
 	}
 	h.mu.Unlock()
 
-	_, _ = h.changeSubscription.Unsubscribe(), h.accessSubscription.Unsubscribe() // fails only if NATS is closed
+	h.changeSubscription.Stop()
+	h.accessSubscription.Stop()
 	h.cancel()
 
 	stopClosing := context.AfterFunc(ctx, func() {

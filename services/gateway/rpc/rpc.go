@@ -76,6 +76,9 @@ func New(config Config) *API {
 	return api
 }
 
+// Close ends the work that outlasts a request. It must follow the last request.
+func (api *API) Close() { api.recorder.Close() }
+
 func (api *API) warn(ctx context.Context, message, workspace string, err error) {
 	api.Logger.Warn(message,
 		"workspace", workspace, "correlation", bus.Correlation(ctx), "error", api.Replies.RefusalFor(ctx, err))

@@ -135,7 +135,7 @@ func (db *DB) prepare(ctx context.Context) error {
 
 // Close writes the buffered last-use times of devices and closes the database.
 func (db *DB) Close() error {
-	return errors.Join(db.LastUses.Flush(context.Background()), db.file.Close())
+	return errors.Join(db.LastUses.close(), db.file.Close())
 }
 
 // Rewrite rebuilds the database file, so that it contains no leftover copies of deleted rows.

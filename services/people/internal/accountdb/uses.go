@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"tavolo/pkg/ops/inflight"
 )
 
 // flushDelay is how long last-use times of devices are buffered before they are written. A crash loses the buffer.
@@ -12,7 +14,8 @@ const flushDelay = time.Second
 // DeviceUses buffers the times at which devices were last used, and writes them in batches. Times are rounded to the
 // hour, so without batching all devices in a meeting would cause a write at the same moment. Times are Unix seconds.
 type DeviceUses struct {
-	db *DB
+	db             *DB
+	delayedFlushes inflight.Gate
 
 	mu        sync.Mutex
 	unwritten map[string]int64 // last-use time by device id
@@ -32,14 +35,27 @@ func (u *DeviceUses) Record(device string, usedAt int64) {
 
 	if u.unwritten == nil { // the first entry of a batch schedules the write
 		u.unwritten = map[string]int64{}
-		time.AfterFunc(flushDelay, func() {
-			if err := u.Flush(context.Background()); err != nil {
-				u.db.Log.Warn("people: failed to store the last use of devices", "error", err)
-			}
-		})
+		time.AfterFunc(flushDelay, u.flushDelayed)
 	}
 
 	u.unwritten[device] = usedAt
+}
+
+func (u *DeviceUses) flushDelayed() {
+	if !u.delayedFlushes.Enter() {
+		return
+	}
+	defer u.delayedFlushes.Leave()
+
+	if err := u.Flush(context.Background()); err != nil {
+		u.db.Log.Warn("people: failed to store the last use of devices", "error", err)
+	}
+}
+
+// close writes the buffer for the last time.
+func (u *DeviceUses) close() error {
+	u.delayedFlushes.Drain()
+	return u.Flush(context.Background())
 }
 
 // Flush writes the buffered last-use times to the database.

@@ -107,6 +107,8 @@ func (l logins) withProvider(
 		return l.failUnavailable(errors.New("too many concurrent requests to the OpenID provider"))
 	}
 
+	defer l.client.CloseIdleConnections() // sign-ins are rare, and no connection may outlast the service
+
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, l.client), providerTimeout)
 	defer cancel()
 

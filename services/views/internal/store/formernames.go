@@ -115,10 +115,10 @@ func (s *Store) awaitNameSearch(ctx context.Context, workspaceID string, d *data
 	}
 
 	result := make(chan error, 1)
-	go func() { // the search goes on if its caller stops waiting
+	s.nameSearches.Go(func() { // the search goes on if its caller stops waiting
 		defer func() { <-names.turn }()
 		result <- s.searchFormerNames(workspaceID, d)
-	}()
+	})
 
 	select {
 	case err := <-result:
@@ -155,7 +155,7 @@ func (s *Store) searchFormerNames(workspaceID string, d *database) error {
 
 // startNameSearch returns at once, because other groups and workspaces must not wait for a search.
 func (s *Store) startNameSearch(workspaceID string, d *database) {
-	go func() {
+	s.nameSearches.Go(func() {
 		ctx, cancel := context.WithTimeout(s.ctx, discoveryInterval) // maintain then starts the next attempt
 		defer cancel()
 
@@ -163,5 +163,5 @@ func (s *Store) startNameSearch(workspaceID string, d *database) {
 			s.Logger.Warn("views: failed to search the texts for a member's former name; will retry",
 				"workspace", workspaceID, "error", err)
 		}
-	}()
+	})
 }

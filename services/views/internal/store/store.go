@@ -94,6 +94,8 @@ type Store struct {
 	ctx         context.Context // ends with Close
 	cancel      context.CancelFunc
 	tasks       sync.WaitGroup
+	// nameSearches are apart from tasks, because the projections start some, and stop only after the tasks.
+	nameSearches sync.WaitGroup
 
 	serving     atomic.Bool // set by Activate; until then, clients are not notified of changes
 	unannounced sync.Map    // the notifications held back until Activate: the last log sequence by NATS subject
@@ -201,14 +203,16 @@ func (s *Store) Go(task func(context.Context)) { s.tasks.Go(func() { task(s.ctx)
 func (s *Store) Close() error {
 	s.cancel()
 	s.tasks.Wait()
+	for _, d := range s.allDatabases() {
+		d.runner.Stop()
+	}
+	s.nameSearches.Wait()
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	var errs error
 	for _, d := range s.databases {
-		d.runner.Stop()
-		d.formerNames.turn <- struct{}{} // waits for a search, which the cancellation ends
 		errs = errors.Join(errs, d.db.Close())
 	}
 	clear(s.databases)
