@@ -28,8 +28,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
@@ -334,7 +334,7 @@ func (s *Service) sendToLedger(
 // asSystemCommand prepares a command that this service issues itself, not on behalf of a user. It sets a new command id
 // and the system actor, which is called the clerk.
 func asSystemCommand(cmd *commandv1.Command) *commandv1.Command {
-	cmd.Id = uuid.Must(uuid.NewV7()).String()
+	cmd.Id = uuid.NewV7().String()
 	cmd.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}
 	return cmd
 }

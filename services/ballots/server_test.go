@@ -14,9 +14,9 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"google.golang.org/protobuf/proto"
@@ -197,7 +197,7 @@ func (s *testServer) loseKeysAndStart(t *testing.T, o serverOptions) {
 // however slow the machine is.
 func (s *testServer) advanceClock(d time.Duration) { s.clockOffset.Add(int64(d)) }
 
-func newID() string { return uuid.Must(uuid.NewV7()).String() }
+func newID() string { return uuid.NewV7().String() }
 
 func asParticipant(id string) *eventv1.Actor {
 	return &eventv1.Actor{Participant: id, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}

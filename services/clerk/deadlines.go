@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"time"
+	"uuid"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
@@ -214,7 +214,7 @@ func (c *Clerk) sendCommand(ctx context.Context, timer timer) (*commandv1.Receip
 
 func newCommand(body proto.Message, correlation string) *commandv1.Command {
 	command := commandv1.NewCommand(body)
-	command.Id = uuid.Must(uuid.NewV7()).String()
+	command.Id = uuid.NewV7().String()
 	command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}
 	command.Correlation = correlation
 

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"go.uber.org/goleak"
@@ -208,7 +208,7 @@ func command(body any) *commandv1.Command {
 	}
 
 	wrapped := commandv1.NewCommand(proto.Clone(body.(proto.Message)))
-	wrapped.Id = uuid.Must(uuid.NewV7()).String()
+	wrapped.Id = uuid.NewV7().String()
 	wrapped.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	wrapped.Correlation = "a-correlation"
 

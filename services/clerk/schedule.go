@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/decider"
@@ -20,7 +19,7 @@ type schedule struct {
 
 func (c *Clerk) runPeriodically(ctx context.Context, taskSchedule schedule, task func(context.Context) error) {
 	for wait := taskSchedule.firstDelay; sleep(ctx, wait); wait = taskSchedule.interval {
-		correlationID := uuid.Must(uuid.NewV7()).String()
+		correlationID := uuid.NewV7().String()
 		runCtx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, correlationID), taskSchedule.timeout)
 		if err := task(runCtx); err != nil && ctx.Err() == nil {
 			c.logger.Warn(taskSchedule.failureMessage, "error", err)

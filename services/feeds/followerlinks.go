@@ -6,8 +6,7 @@ import (
 	"crypto/hmac"
 	"encoding/base64"
 	"slices"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -6,8 +6,7 @@ import (
 	"errors"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/peoplecall"
@@ -122,7 +121,7 @@ func (s *Service) askToConfirm(ctx context.Context, key string, newest followerR
 		return err
 	}
 
-	now, linkID := s.clock(), uuid.Must(uuid.NewV7()).String()
+	now, linkID := s.clock(), uuid.NewV7().String()
 	var maySend bool
 	err = sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) (err error) {
 		maySend, err = tx.Change(`INSERT INTO follower_link (id, address, list, asked)

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 	"unicode"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
@@ -116,7 +116,7 @@ func (f *followers) storeRequest(ctx context.Context, follower *feedv1.Follower)
 		case id == "" && waiting >= maxListsPerAddress:
 			return tx.Exec(`UPDATE follower SET due = ? WHERE address = ? AND confirmed = 0`, now, addressHash)
 		case id == "":
-			id = uuid.Must(uuid.NewV7()).String()
+			id = uuid.NewV7().String()
 		}
 
 		sealed, err := f.seal(id, follower)

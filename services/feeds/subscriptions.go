@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"net/url"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/decider"
@@ -80,7 +80,7 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 		return nil, err
 	}
 
-	id := uuid.Must(uuid.NewV7()).String()
+	id := uuid.NewV7().String()
 	sealedLabel, err := s.store.seal(id, "label", label)
 	if err != nil {
 		return nil, err

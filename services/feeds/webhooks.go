@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
@@ -38,7 +38,7 @@ func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest
 		return nil, err
 	}
 
-	id, secret := uuid.Must(uuid.NewV7()).String(), newSecret()
+	id, secret := uuid.NewV7().String(), newSecret()
 	sealedURL, err := s.store.seal(id, "url", request.Url)
 	if err != nil {
 		return nil, err
@@ -133,7 +133,7 @@ func (s *Service) testWebhook(ctx context.Context, request *feedv1.WebhookActReq
 		return nil, err
 	}
 
-	messageID := "test-" + uuid.Must(uuid.NewV7()).String()
+	messageID := "test-" + uuid.NewV7().String()
 	body, err := feed.TestEvent(site, messageID)
 	if err != nil {
 		return nil, err

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
@@ -118,7 +118,7 @@ func (f *fixture) commits() (all []eventlog.Recorded) {
 	return all
 }
 
-func newID() string { return uuid.Must(uuid.NewV7()).String() }
+func newID() string { return uuid.NewV7().String() }
 
 func foundWorkspace() *commandv1.Command {
 	return newCommand(&commandv1.FoundWorkspace{Workspace: "dsm", Region: "Lazio"})

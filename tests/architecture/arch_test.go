@@ -211,7 +211,7 @@ var pureFolders = []string{"pkg/domain", "pkg/readmodel/evidence"}
 
 // impure lists packages that the domain rules must not reach, even indirectly. math/rand is allowed, because
 // math/big uses it for primality tests, which no rule calls.
-var impure = []string{"net/http", "net", "database/sql", "os/exec", "math/rand/v2", "crypto/rand", "github.com/nats-io/nats.go", "github.com/google/uuid"}
+var impure = []string{"net/http", "net", "database/sql", "os/exec", "math/rand/v2", "crypto/rand", "github.com/nats-io/nats.go", "uuid"}
 
 func violations(p pkg) []string {
 	var found []string

@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
@@ -154,7 +154,7 @@ const (
 	Orari = "csm-orari"
 )
 
-func NewID() string { return uuid.Must(uuid.NewV7()).String() }
+func NewID() string { return uuid.NewV7().String() }
 
 // InviteFirst creates the invitation of the first facilitator, as serve does.
 func (srv *TestServer) InviteFirst() (secret string) {

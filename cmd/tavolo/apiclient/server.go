@@ -14,9 +14,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
 	"connectrpc.com/connect"
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
@@ -187,7 +187,7 @@ func (s Server) send(ctx context.Context, method, path string, body []byte, limi
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("Tavolo-Command-Id", uuid.Must(uuid.NewV7()).String())
+	request.Header.Set("Tavolo-Command-Id", uuid.NewV7().String())
 
 	response, content, err := fetch(client, request, limit)
 	if err != nil || response.StatusCode == http.StatusOK {

@@ -13,8 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/services/gateway/access"
 )
@@ -171,7 +170,7 @@ func (d *Device) readChunked() ([]byte, error) {
 }
 
 // NewCommandID returns a random id.
-func NewCommandID() string { return uuid.Must(uuid.NewV7()).String() }
+func NewCommandID() string { return uuid.NewV7().String() }
 
 // JSONString returns the value of the first string field with the given name in a JSON response, at any depth. It only
 // searches the text, and does not decode escapes.

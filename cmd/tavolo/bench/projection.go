@@ -10,8 +10,8 @@ import (
 	"runtime/pprof"
 	"strconv"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"google.golang.org/protobuf/proto"
@@ -190,7 +190,7 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 		aggregate := key{kind, id}
 		versions[aggregate]++
 		commit := &eventv1.Commit{
-			Id: uuid.Must(uuid.NewV7()).String(), Aggregate: kind, AggregateId: id, Version: versions[aggregate],
+			Id: uuid.NewV7().String(), Aggregate: kind, AggregateId: id, Version: versions[aggregate],
 			RecordedAt: now, Schema: 1,
 		}
 

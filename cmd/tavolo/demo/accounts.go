@@ -3,8 +3,8 @@ package demo
 import (
 	"context"
 	"slices"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
@@ -126,7 +126,7 @@ func createEvaluator(ctx context.Context, nc *nats.Conn, name string) (string, e
 
 	_, err = bus.Call(ctx, nc, peoplecall.Enter, &peoplev1.EnterRequest{
 		Invitation: &peoplev1.LookRequest{Secret: secret}, NewToken: randomHash(), Kind: deviceKind,
-		Entry: &apiv1.EnterRequest{Id: uuid.Must(uuid.NewV7()).String(), Name: name},
+		Entry: &apiv1.EnterRequest{Id: uuid.NewV7().String(), Name: name},
 	})
 	if err != nil {
 		return "", err

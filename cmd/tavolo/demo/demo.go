@@ -8,8 +8,8 @@ import (
 	_ "embed"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
@@ -174,7 +174,7 @@ func Record(ctx context.Context, nc *nats.Conn, now time.Time, language Language
 }
 
 func send(ctx context.Context, nc *nats.Conn, command *commandv1.Command) error {
-	command.Id = uuid.Must(uuid.NewV7()).String()
+	command.Id = uuid.NewV7().String()
 	if err := sealing.Seal(ctx, nc, Workspace, command); err != nil {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 	"errors"
 	"path"
 	"slices"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
@@ -317,9 +317,9 @@ func (im Importer) enrol(ctx context.Context, file *minutesfile.File, recorded *
 // sent the file; it is "" if a person sent the file.
 func newBatch(steps []minutesfile.Step, apiTokenID string) *commandv1.CommandBatch {
 	batch := &commandv1.CommandBatch{}
-	correlationID := uuid.Must(uuid.NewV7()).String()
+	correlationID := uuid.NewV7().String()
 	for _, step := range steps {
-		step.Command.Id = uuid.Must(uuid.NewV7()).String()
+		step.Command.Id = uuid.NewV7().String()
 		step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: apiTokenID}
 		step.Command.Correlation = correlationID
 		batch.Commands = append(batch.Commands, step.Command)

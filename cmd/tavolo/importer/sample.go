@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -94,7 +94,7 @@ func (im Importer) recordProposals(
 	batch := &commandv1.CommandBatch{}
 	add := func(at time.Time, body proto.Message) {
 		command := commandv1.NewCommand(body)
-		command.Id = uuid.Must(uuid.NewV7()).String()
+		command.Id = uuid.NewV7().String()
 		command.OccurredAt = timestamppb.New(at)
 		command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 		batch.Commands = append(batch.Commands, command)

@@ -6,8 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/cmd/tavolo/datadir"
 	"tavolo/pkg/bus"
@@ -117,7 +116,7 @@ func (n *Node) recordRestores(ctx context.Context) error {
 			Line: strings.ToLower(rand.Text()[:lineNameLength]),
 		}
 		batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{{
-			Id:    uuid.Must(uuid.NewV7()).String(),
+			Id:    uuid.NewV7().String(),
 			Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR},
 			Of:    &commandv1.Command_ReportRestore{ReportRestore: report},
 		}}}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
@@ -199,7 +199,7 @@ func revocationCommand(entry erasurelist.Entry, commits []eventlog.Recorded) pro
 
 func (n *Node) recordWithdrawal(ctx context.Context, nc *nats.Conn, entry erasurelist.Entry, body proto.Message) error {
 	command := commandv1.NewCommand(body)
-	command.Id = uuid.Must(uuid.NewV7()).String()
+	command.Id = uuid.NewV7().String()
 	command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR}
 	if entry.Kind == erasurelist.Departure { // otherwise the record would say that she was removed
 		command.Actor.Participant = entry.IDs[2]

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
@@ -54,7 +54,7 @@ func (n *Node) releaseInWorkspace(ctx context.Context, nc *nats.Conn, workspace 
 
 	for _, id := range withdrawn.Decisions {
 		command := commandv1.NewCommand(&commandv1.ReleaseVote{Workspace: workspace, Decision: id})
-		command.Id = uuid.Must(uuid.NewV7()).String()
+		command.Id = uuid.NewV7().String()
 		command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}
 		if _, err := bus.Record(ctx, nc, workspace, command); err != nil {
 			return fmt.Errorf("%s: %w", workspace, err)

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+
+	"tavolo/pkg/text/uuids"
 )
 
 // This file keeps from evaluators in which order people joined. A pseudonym is a UUIDv7, which begins with the time of
@@ -19,7 +21,7 @@ import (
 var aliasNamespace = uuid.MustParse("5b0f4c52-7d0e-4a53-9c3e-2f6a1d8e9b47")
 
 func alias(participant string) string {
-	return uuid.NewSHA1(aliasNamespace, []byte(participant)).String()
+	return uuids.NewV5(aliasNamespace, []byte(participant)).String()
 }
 
 // pseudonym returns the label that evaluators see instead of a participant's name, such as "persona 4821". The label is

@@ -2,11 +2,11 @@ package apiinput
 
 import (
 	"crypto/sha256"
-	"github.com/google/uuid"
 	"iter"
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -108,7 +108,8 @@ func (p place) isMalformed() bool {
 	case side: // a department can have codes of its own
 		return strings.Trim(p.value.String(), "abcdefghijklmnopqrstuvwxyz0123456789-_") != ""
 	case pseudonym:
-		return uuid.Validate(p.value.String()) != nil
+		_, err := uuid.Parse(p.value.String())
+		return err != nil
 	case day:
 		_, err := time.Parse(time.DateOnly, p.value.String())
 		return err != nil && p.value.String() != ""

@@ -10,8 +10,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"tavolo/pkg/bus"
@@ -166,7 +166,7 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 			w.Header().Set("Strict-Transport-Security", strictTransport)
 		}
 
-		correlationID := uuid.Must(uuid.NewV7()).String()
+		correlationID := uuid.NewV7().String()
 		w.Header().Set(reply.HeaderCorrelation, correlationID)
 		ctx := context.WithValue(bus.WithCorrelation(r.Context(), correlationID), holdingsKey{}, &w.held)
 		r = r.WithContext(access.NewContext(ctx, reqCtx))

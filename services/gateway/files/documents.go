@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
@@ -323,7 +323,7 @@ func (fl *Files) RemoveAllWithdrawnDocuments() {
 		for workspace, sessions := range sessionsByWorkspace {
 			for _, sessionID := range sessions {
 				if fl.Ctx.Err() == nil {
-					ctx := bus.WithCorrelation(fl.Ctx, uuid.Must(uuid.NewV7()).String())
+					ctx := bus.WithCorrelation(fl.Ctx, uuid.NewV7().String())
 					fl.RemoveWithdrawnDocuments(ctx, workspace, sessionID)
 				}
 			}

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/gorilla/websocket"
 	"golang.org/x/time/rate"
 
@@ -68,7 +68,7 @@ func (s *socket) closeIfAccessChanged(ctx context.Context) {
 		return
 	}
 
-	ctx = bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String())
+	ctx = bus.WithCorrelation(ctx, uuid.NewV7().String())
 	ctx, cancel := context.WithTimeout(ctx, s.hub.Limits.writeTimeout)
 	defer cancel()
 

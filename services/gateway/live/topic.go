@@ -7,8 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
@@ -245,7 +245,7 @@ func (t *topic) fetch(minSequence uint64, previous *queryResult) (*queryResult, 
 		return nil, decider.Refuse("gateway/stopping")
 	}
 
-	ctx := bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String())
+	ctx := bus.WithCorrelation(t.hub.ctx, uuid.NewV7().String())
 	mayOmitParticipants := !t.mustFetchParticipants.Swap(false) // an omitted list is restored from a cache
 	response, err := t.runQuery(ctx, minSequence, mayOmitParticipants)
 	if err != nil {

@@ -4,8 +4,9 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"uuid"
 
-	"github.com/google/uuid"
+	"tavolo/pkg/text/uuids"
 )
 
 func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
@@ -43,12 +44,13 @@ func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
 
 func TestDerivedCommandIDsAreDeterministic(t *testing.T) {
 	t.Parallel()
-	base := uuid.Must(uuid.NewV7())
+	base := uuid.NewV7()
 	first, again, other := derivedID(base, "a"), derivedID(base, "a"), derivedID(base, "b")
 
-	id, err := uuid.Parse(first)
-	if err != nil || id.Version() != 7 || id.Variant() != uuid.RFC4122 || first != again || first == other ||
-		id.Time() != base.Time() {
+	id, isV7 := uuids.ParseV7(first)
+	hasStandardVariant := id[8]>>6 == 0b10
+	hasSameTime := [6]byte(id[:]) == [6]byte(base[:])
+	if !isV7 || !hasStandardVariant || !hasSameTime || first != again || first == other {
 		t.Errorf("derivedID for a, a, b = %s, %s, %s; want UUIDv7s with the time of %s, equal for equal purposes",
 			first, again, other, base)
 	}

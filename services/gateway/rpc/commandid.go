@@ -2,10 +2,10 @@ package rpc
 
 import (
 	"net/http"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/uuids"
 	"tavolo/services/gateway/apiinput"
 )
 
@@ -30,10 +30,10 @@ func commandID(method *Method, header http.Header) (string, error) {
 }
 
 // Time-ordered ids keep the indexes of the log and its tables fast.
-func newCommandID() string { return uuid.Must(uuid.NewV7()).String() }
+func newCommandID() string { return uuid.NewV7().String() }
 
 func checkCommandID(field, id string) error {
-	if parsed, err := uuid.Parse(id); err != nil || parsed.Version() != 7 || parsed.String() != id {
+	if _, ok := uuids.ParseV7(id); !ok {
 		return &apiinput.Fault{
 			Refusal: decider.Refuse("gateway/command-id"), Field: field, Form: apiinput.UUIDv7,
 			IsMissing: id == "", StandsAlone: true,

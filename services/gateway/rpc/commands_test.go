@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"uuid"
 
 	"connectrpc.com/connect"
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"tavolo/pkg/bus/call/apipath"
@@ -16,6 +16,7 @@ import (
 	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/text/uuids"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -39,7 +40,7 @@ func TestCommandsAreEncryptedAndSentToTheirWorkspace(t *testing.T) {
 	}
 
 	cmd := server.WantCommands(1)[0]
-	if id, err := uuid.Parse(cmd.Id); err != nil || id.Version() != 7 || cmd.Correlation == "" {
+	if _, ok := uuids.ParseV7(cmd.Id); !ok || cmd.Correlation == "" {
 		t.Errorf("command id %q, correlation %q; want a UUIDv7 and a correlation", cmd.Id, cmd.Correlation)
 	}
 
@@ -61,7 +62,7 @@ func TestClientCommandIDIsKeptForRetries(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	id := uuid.Must(uuid.NewV7()).String()
+	id := uuid.NewV7().String()
 	for range 2 {
 		server.Post(openSession, sessionBody, "Tavolo-Command-Id", id).WantOK()
 	}
@@ -71,7 +72,7 @@ func TestClientCommandIDIsKeptForRetries(t *testing.T) {
 		}
 	}
 
-	for _, invalid := range []string{"x", uuid.NewString(), strings.ToUpper(id), "urn:uuid:" + id} {
+	for _, invalid := range []string{"x", uuid.NewV4().String(), strings.ToUpper(id), "urn:uuid:" + id} {
 		server.Post(openSession, sessionBody, "Tavolo-Command-Id", invalid).
 			WantRefusal(http.StatusBadRequest, "gateway/command-id")
 	}
@@ -110,7 +111,7 @@ func TestClientRetriesRecordACommandOnce(t *testing.T) {
 		return &commandv1.Receipt{Sequence: 7, Commits: 1}, nil
 	}
 
-	id := uuid.Must(uuid.NewV7()).String()
+	id := uuid.NewV7().String()
 	if attempts, err := send(id); err != nil || attempts != 7 {
 		t.Fatalf("after six failures: %d attempts, error %v; want 7 and none", attempts, err)
 	}
@@ -121,7 +122,7 @@ func TestClientRetriesRecordACommandOnce(t *testing.T) {
 	}
 
 	server.RefuseCommands("decision/not-open")
-	if attempts, err := send(uuid.Must(uuid.NewV7()).String()); err == nil || attempts != 1 {
+	if attempts, err := send(uuid.NewV7().String()); err == nil || attempts != 1 {
 		t.Errorf("after a refusal by a rule: %d attempts, error %v; want 1 and the refusal", attempts, err)
 	}
 }

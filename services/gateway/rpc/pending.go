@@ -5,8 +5,7 @@ import (
 	"crypto/sha256"
 	"regexp"
 	"slices"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/ledgercall"

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
@@ -30,7 +30,7 @@ const (
 )
 
 // NewFormID returns a new UUID for a form's hidden field "command", from which the command's id is derived.
-func NewFormID() string { return uuid.Must(uuid.NewV7()).String() }
+func NewFormID() string { return uuid.NewV7().String() }
 
 // NewID derives the id of a new aggregate from the id of the command that creates it, so that submitting a form twice
 // does not create two aggregates. The id is unique within an initiative.

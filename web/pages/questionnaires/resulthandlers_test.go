@@ -3,8 +3,7 @@ package questionnaires_test
 import (
 	"net/url"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/tests/gatewaytest"
@@ -17,7 +16,7 @@ func TestChangedReply_IsANewCommand(t *testing.T) {
 	server := Start(t)
 	facilitator := server.SignIn("of-gino", Member(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
 	form := url.Values{
-		"command": {uuid.Must(uuid.NewV7()).String()}, "do": {"reply"}, "text": {"Yes"}, "reply": {"1"}, "due": {"2030-01-01"},
+		"command": {uuid.NewV7().String()}, "do": {"reply"}, "text": {"Yes"}, "reply": {"1"}, "due": {"2030-01-01"},
 	}
 	send := func() string {
 		server.Submit("/w/dsm/q/orari:q", form, append(facilitator, "Sec-Fetch-Site", "same-origin")...)

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/xuri/excelize/v2"
 
 	"tavolo/pkg/bus/call/query"
@@ -90,7 +90,7 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 		"DSM Bari\tbari@example.it\tPuglia\t1200000\tsì", "Ospedale, sede 2\tbari@example.it\tLazio\t\tno",
 	)
 
-	command := uuid.Must(uuid.NewV7()).String()
+	command := uuid.NewV7().String()
 	fields := []string{
 		"do", "open", "command", command, "days", "45", "names", "yes", "text", "Che ruolo hanno gli utenti?", "kind", "3",
 		"options", "",

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/formats/doc"
+	"tavolo/pkg/text/uuids"
 )
 
 // Page is a page with forms.
@@ -302,8 +302,8 @@ type Option struct {
 // gives the same id, so the command runs only once. Going back in the browser and changing the input gives a new id.
 // The result ok is false if formID is not a UUIDv7.
 func CommandID(formID, subject, input string) (id string, ok bool) {
-	parsed, err := uuid.Parse(formID)
-	if err != nil || parsed.Version() != 7 || parsed.String() != formID {
+	parsed, ok := uuids.ParseV7(formID)
+	if !ok {
 		return "", false
 	}
 

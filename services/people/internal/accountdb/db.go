@@ -21,8 +21,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/privacy/erasurelist"
@@ -145,7 +145,7 @@ func (db *DB) Rewrite(ctx context.Context) error { return db.file.Rewrite(ctx) }
 func (db *DB) Ago(d time.Duration) int64 { return db.Now().Add(-d).Unix() }
 
 // NewID returns a new UUIDv7.
-func NewID() string { return uuid.Must(uuid.NewV7()).String() }
+func NewID() string { return uuid.NewV7().String() }
 
 // Conn runs statements on the accounts database, either read-only or within a transaction.
 type Conn struct {

@@ -1,13 +1,11 @@
 package accounts_test
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -40,7 +38,8 @@ func TestEnteringCreatesAccountDeviceAndSeat(t *testing.T) {
 		WantEqual(t, name+": memberships", anna.Memberships, memberships)
 
 		owed := WantLen(t, name+": pending data", pending(s, anna.Device), 1)[0]
-		NoError(t, errors.Join(uuid.Validate(seat), uuid.Validate(owed.Id)))
+		OK(uuid.Parse(seat))(t)
+		OK(uuid.Parse(owed.Id))(t)
 		WantEqual(t, name+": pending data", owed, &peoplev1.Owed{
 			Id: owed.Id, Account: anna.Account, Workspace: "dsm", Initiative: "orari", Participant: seat,
 			Ref: c.ref, Name: strings.TrimSpace(name), Constituency: c.constituency,

@@ -3,8 +3,9 @@ package keys
 import (
 	"context"
 	"encoding/json"
+	"uuid"
 
-	"github.com/google/uuid"
+	"tavolo/pkg/text/uuids"
 )
 
 // Most texts belong to a seat in a group. The names under an evaluator's visit belong to accounts.
@@ -14,7 +15,7 @@ type AccountIn struct{ Account, Workspace string }
 
 // AccountPseudonym returns the id that stands for an account in the log, and as the owner of its texts.
 func (s *Store) AccountPseudonym(account string) string {
-	return uuid.NewSHA1(uuid.Nil, s.Hash("account pseudonym", account)).String()
+	return uuids.NewV5(uuid.Nil(), s.Hash("account pseudonym", account)).String()
 }
 
 // DestroyAccountKeys destroys the keys of the texts that belong to accounts.

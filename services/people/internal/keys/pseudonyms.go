@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/privacy/vault"
 	"tavolo/pkg/storage/sqlq"
+	"tavolo/pkg/text/uuids"
 )
 
 // ShortIDLetter is the prefix of the short participant ids that this service assigns, as in "t12". It is the same for
@@ -98,7 +98,7 @@ func (t pseudonymTable) findOrCreate(shortID, drawn string) (pseudonym string, i
 // unusedPseudonym returns the pseudonym that a client drew if it is a UUIDv7 that no one in the workspace has, and
 // otherwise a new one.
 func (t pseudonymTable) unusedPseudonym(drawn string) (string, error) {
-	if id, err := uuid.Parse(drawn); err == nil && id.Version() == 7 && id.String() == drawn {
+	if _, ok := uuids.ParseV7(drawn); ok {
 		var initiative string
 		isUsed, err := t.tx.Query(`SELECT initiative FROM participant WHERE workspace = ? AND pseudonym = ? LIMIT 1`,
 			t.workspace, drawn).Find(&initiative)
@@ -106,5 +106,5 @@ func (t pseudonymTable) unusedPseudonym(drawn string) (string, error) {
 			return drawn, err
 		}
 	}
-	return uuid.Must(uuid.NewV7()).String(), nil
+	return uuid.NewV7().String(), nil
 }

@@ -10,13 +10,13 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go/micro"
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/text/uuids"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/people/internal/peopletest"
 )
@@ -203,7 +203,7 @@ func TestShortIDKeepsItsPseudonym(t *testing.T) {
 	first := s.Enrol("orari", "u1", "u2", "u1")
 	WantEqual(t, "u1 twice in a request", first[2], first[0])
 	for _, pseudonym := range first {
-		if id, err := uuid.Parse(pseudonym); err != nil || id.Version() != 7 || pseudonym != id.String() {
+		if _, ok := uuids.ParseV7(pseudonym); !ok {
 			t.Errorf("pseudonym = %q, want a UUIDv7 in lower case", pseudonym)
 		}
 	}

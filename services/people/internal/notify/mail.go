@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	gomail "github.com/wneessen/go-mail"
 
 	"tavolo/pkg/ops/outgoing"
@@ -165,7 +165,7 @@ func (m *Mail) newMessageWithoutBody(to string, content message) (*gomail.Msg, e
 
 	email.Subject(content.title)
 	email.SetDate()
-	email.SetMessageIDWithValue(uuid.NewString() + "@" + m.domain())
+	email.SetMessageIDWithValue(uuid.NewV4().String() + "@" + m.domain())
 	email.SetGenHeader("Auto-Submitted", "auto-generated")
 	if content.unsubscribeURL != "" { // RFC 8058: one-click unsubscribe
 		email.SetGenHeader(gomail.HeaderListUnsubscribe, "<"+content.unsubscribeURL+">")

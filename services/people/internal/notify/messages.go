@@ -8,8 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/text/catalogue"

@@ -4,11 +4,10 @@ package valid
 import (
 	"crypto/sha256"
 	"strconv"
-	"strings"
 	"time"
 	"unicode/utf8"
+	"uuid"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
@@ -43,7 +42,10 @@ func Malformed(field string, position int) error {
 func ID(s string) bool { return s != "" && len(s) <= MaxIDBytes }
 
 // UUID reports whether s is a UUID in canonical form and lower case.
-func UUID(s string) bool { return len(s) == 36 && uuid.Validate(s) == nil && s == strings.ToLower(s) }
+func UUID(s string) bool {
+	id, err := uuid.Parse(s)
+	return err == nil && id.String() == s
+}
 
 // IsSHA256 reports whether b has the length of a SHA-256 hash.
 func IsSHA256(b []byte) bool { return len(b) == sha256.Size }

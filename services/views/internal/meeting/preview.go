@@ -6,8 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decider"
@@ -87,7 +86,7 @@ func parsePreviewedFile(req *apiv1.PreviewMinutesRequest) (*minutesfile.File, er
 	}
 
 	file.Department = minutesfile.Department{ID: req.Workspace}
-	file.Initiative.ID, file.Session.ID = req.Initiative, uuid.NewString()
+	file.Initiative.ID, file.Session.ID = req.Initiative, uuid.NewV4().String()
 	return file, nil
 }
 

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"testing"
 	"time"
+	"uuid"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
@@ -280,7 +280,7 @@ func (r *recorder) execute(command *commandv1.Command, now time.Time) (seq uint6
 func (r *recorder) append(key aggregate.Key, actor *eventv1.Actor, events []*eventv1.Event, now time.Time) uint64 {
 	agg, _ := r.load(key)
 	commit := &eventv1.Commit{
-		Id: uuid.Must(uuid.NewV7()).String(), Aggregate: string(key.Kind), AggregateId: key.ID, Version: agg.Version + 1,
+		Id: uuid.NewV7().String(), Aggregate: string(key.Kind), AggregateId: key.ID, Version: agg.Version + 1,
 		Actor: actor, RecordedAt: timestamppb.New(now), Schema: 1, Events: events, FeedRules: r.feedRules,
 	}
 	seq, err := r.log.Append(context.Background(), r.workspace, commit, agg.Seq)
