@@ -130,7 +130,7 @@ func (k *keyStore) readCodes(ctx context.Context, where string, args ...any) ([]
 	query := sqlq.Read(ctx, k.db).Query(`SELECT workspace, decision, participant, sequence, key_id, wrapped FROM code
 		WHERE `+where+` ORDER BY workspace, decision, participant`, args...)
 
-	return sqlq.Values(query, func(row *sql.Rows, code *issuedCode) error {
+	return query.Values(func(row *sql.Rows, code *issuedCode) error {
 		var keyID, encryptedHash []byte
 		err := row.Scan(&code.workspace, &code.ownerID, &code.participant, &code.sequence, &keyID, &encryptedHash)
 		if err == nil {
@@ -185,7 +185,7 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 
 func (s *Service) deleteExpiredCodes(ctx context.Context) error {
 	query := sqlq.Read(ctx, s.keys.db).Query(`SELECT DISTINCT workspace, decision FROM code`)
-	refsWithCodes, err := sqlq.Values(query, func(row *sql.Rows, ref *aggregateRef) error {
+	refsWithCodes, err := query.Values(func(row *sql.Rows, ref *aggregateRef) error {
 		return row.Scan(&ref.workspace, &ref.ID)
 	})
 	if err != nil {

@@ -104,7 +104,7 @@ func KeysIn(dir string, kek *vault.KEK) (keys []vault.Key, wrapped [][]byte, err
 	defer func() { err = errors.Join(err, store.db.Close()) }()
 
 	query := sqlq.Read(context.Background(), store.db).Query(`SELECT box, workspace, decision, key_id, wrapped FROM vote`)
-	keys, err = sqlq.Values(query, func(row *sql.Rows, key *vault.Key) (err error) {
+	keys, err = query.Values(func(row *sql.Rows, key *vault.Key) (err error) {
 		var vote ballotBoxKey
 		var id, wrappedKey []byte
 		if err := row.Scan(&vote.boxID, &vote.workspace, &vote.ownerID, &id, &wrappedKey); err != nil {

@@ -125,7 +125,7 @@ func (k *keyStore) read(ctx context.Context, clause string, args ...any) ([]*bal
 	query := sqlq.Read(ctx, k.db).Query(
 		`SELECT box, workspace, decision, key_id, wrapped, created FROM vote `+clause, args...)
 
-	return sqlq.Messages(query, func(row *sql.Rows, key *ballotBoxKey) error {
+	return query.Messages(func(row *sql.Rows, key *ballotBoxKey) error {
 		var secretID, encryptedSecret []byte
 		var created int64
 		if err := row.Scan(&key.boxID, &key.workspace, &key.ownerID, &secretID, &encryptedSecret, &created); err != nil {

@@ -29,7 +29,7 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 	return sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
 		query := tx.Query(`SELECT 'vote', workspace, decision, box, key_id, wrapped FROM vote
 			UNION ALL SELECT 'code', workspace, decision, participant, key_id, wrapped FROM code`)
-		keys, err := sqlq.Values(query, func(row *sql.Rows, key *storedKey) error {
+		keys, err := query.Values(func(row *sql.Rows, key *storedKey) error {
 			return row.Scan(&key.table, &key.workspace, &key.decision, &key.name, &key.id, &key.wrapped)
 		})
 		if err != nil {

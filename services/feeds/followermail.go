@@ -70,10 +70,10 @@ func (s *Service) sendDueMail(ctx context.Context) error {
 	}
 
 	var row dueMessage
-	due, err := sqlq.Select(s.store.query(ctx, `
+	due, err := s.store.query(ctx, `
 		SELECT CASE confirmed WHEN 0 THEN hex(address) ELSE id END AS message, max(id)
 		FROM follower WHERE due BETWEEN 1 AND ? GROUP BY message ORDER BY max(confirmed) > 0, min(due), min(id)`,
-		s.clock().Unix()), &row, &row.key, &row.newestRow)
+		s.clock().Unix()).Select(&row, &row.key, &row.newestRow)
 	if err != nil {
 		return wrap("read due messages", err)
 	}

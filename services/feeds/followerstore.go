@@ -62,7 +62,7 @@ func (f *followers) deleteDamaged(ctx context.Context, id string) (wasDamaged bo
 func (f *followers) readWithDamaged(ctx context.Context, condition string, args ...any) ([]followerRow, error) {
 	query := f.store.query(ctx, `SELECT id, address, list, follower, created, confirmed > 0, cursor, checked
 		FROM follower WHERE `+condition+` ORDER BY id`, args...)
-	rows, err := sqlq.Values(query, func(columns *sql.Rows, row *followerRow) error {
+	rows, err := query.Values(func(columns *sql.Rows, row *followerRow) error {
 		var sealed []byte
 		err := columns.Scan(&row.id, &row.addressHash, &row.listHash, &sealed, &row.created, &row.confirmed,
 			&row.cursor, &row.checked)

@@ -55,7 +55,7 @@ func (s *Service) listActiveSubscriptions(tx sqlq.Conn) ([]activeSubscription, e
 		FROM subscription s LEFT JOIN webhook w ON w.subscription = s.id
 		WHERE s.revoked = 0 AND s.expires > ? GROUP BY s.id`, s.clock().Unix())
 
-	return sqlq.Values(rows, func(row *sql.Rows, subscription *activeSubscription) error {
+	return rows.Values(func(row *sql.Rows, subscription *activeSubscription) error {
 		var encodedScope []byte
 		if err := row.Scan(&subscription.id, &encodedScope, &subscription.webhookCount); err != nil {
 			return err

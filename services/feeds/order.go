@@ -235,7 +235,7 @@ type entryRef struct {
 // readRefs runs a statement that selects the number, the workspace and the sequence of entries.
 func (s *store) readRefs(ctx context.Context, statement string, args ...any) ([]entryRef, error) {
 	var ref entryRef
-	refs, err := sqlq.Select(s.query(ctx, statement, args...), &ref, &ref.number, &ref.workspace, &ref.logSequence)
+	refs, err := s.query(ctx, statement, args...).Select(&ref, &ref.number, &ref.workspace, &ref.logSequence)
 	return refs, wrap("read numbers of entries", err)
 }
 

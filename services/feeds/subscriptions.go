@@ -147,7 +147,7 @@ func (s *Service) listSubscriptions(
 	rows := s.store.query(ctx, `SELECT id, label, scope, created, expires, revoked, used, uses FROM subscription
 		WHERE (? = '' OR id = ?) AND (? = '' OR id = (SELECT subscription FROM webhook WHERE id = ?)) ORDER BY id`,
 		request.Id, request.Id, request.Webhook, request.Webhook)
-	subscriptions, err := sqlq.Messages(rows, s.scanSubscription)
+	subscriptions, err := rows.Messages(s.scanSubscription)
 	if err != nil {
 		return nil, wrap("list subscriptions", err)
 	}

@@ -85,7 +85,7 @@ func (s *Service) loadWebhook(ctx context.Context, id string) (*feedv1.Webhook, 
 func (s *Service) listWebhooks(ctx context.Context, where string, arg any) ([]*feedv1.Webhook, error) {
 	rows := s.store.query(ctx, `SELECT id, subscription, url, enabled, reason, cursor, failures, next_try, status,
 		(SELECT count(*) FROM dead_letter WHERE webhook = webhook.id) FROM webhook WHERE `+where, arg)
-	webhooks, err := sqlq.Messages(rows, s.scanWebhook)
+	webhooks, err := rows.Messages(s.scanWebhook)
 	return webhooks, wrap("list webhooks", err)
 }
 
@@ -197,7 +197,7 @@ func (s *Service) listDeadLetters(
 
 	rows := s.store.query(ctx, `SELECT d.n, d.status, d.at, e.workspace || ':' || e.seq
 		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? ORDER BY d.n`, request.Webhook)
-	letters, err := sqlq.Messages(rows, func(row *sql.Rows, letter *feedv1.DeadLetter) error {
+	letters, err := rows.Messages(func(row *sql.Rows, letter *feedv1.DeadLetter) error {
 		return row.Scan(&letter.N, &letter.Status, sqlq.Time(&letter.At), &letter.Entry)
 	})
 
@@ -264,7 +264,7 @@ func (s *Service) feedSite(ctx context.Context) (feed.Site, error) {
 // It skips webhooks that are already wiped.
 func (s *Service) wipeWebhooks(tx sqlq.Conn, subscriptionID, reason string) (ids []string, err error) {
 	rows := tx.Query(`SELECT id, url FROM webhook WHERE subscription = ? AND length(secret) > 0`, subscriptionID)
-	webhooks, err := sqlq.Values(rows, func(row *sql.Rows, webhook *webhookTarget) (err error) {
+	webhooks, err := rows.Values(func(row *sql.Rows, webhook *webhookTarget) (err error) {
 		var sealedURL []byte
 		if err = row.Scan(&webhook.id, &sealedURL); err == nil {
 			webhook.url = s.store.unsealOrEmpty(webhook.id, "url", sealedURL)

@@ -65,7 +65,7 @@ func eraseEntries(tx sqlq.Conn, workspace string) error {
 
 func narrowSubscriptions(tx sqlq.Conn, workspace string) error {
 	rows := tx.Query(`SELECT id, scope FROM subscription`)
-	subscriptions, err := sqlq.Values(rows, func(row *sql.Rows, subscription *subscriptionInfo) error {
+	subscriptions, err := rows.Values(func(row *sql.Rows, subscription *subscriptionInfo) error {
 		var encoded []byte
 		if err := row.Scan(&subscription.id, &encoded); err != nil {
 			return err

@@ -140,7 +140,7 @@ func damageFirstPages(t *testing.T, path, table string, damage func(page []byte)
 	}
 
 	const query = `SELECT rootpage FROM sqlite_schema WHERE rootpage > 0 AND tbl_name = ?`
-	pages, err := sqlq.Column[int](sqlq.Read(t.Context(), db).Query(query, table))
+	pages, err := sqlq.Read(t.Context(), db).Query(query, table).Column[int]()
 	if err := errors.Join(err, db.Checkpoint(t.Context()), db.Close()); err != nil {
 		t.Fatal(err)
 	}

@@ -67,7 +67,7 @@ func readList(ctx context.Context, path string) ([]*peoplev1.StoredRelease, erro
 	}
 
 	query := sqlq.Read(ctx, store.db).Query(`SELECT name, cells FROM release`)
-	all, err := sqlq.Messages(query, func(row *sql.Rows, stored *peoplev1.StoredRelease) error {
+	all, err := query.Messages(func(row *sql.Rows, stored *peoplev1.StoredRelease) error {
 		return row.Scan(&stored.Name, &stored.Cells)
 	})
 	if err = errors.Join(err, store.Close()); err != nil {

@@ -121,7 +121,7 @@ func withTotals(table *peoplev1.CountTable) (*disclosure.Table, error) {
 
 // The SQL table "release" has one row per publication, and its column "cells" holds the published counts as JSON.
 func loadPublications(tx sqlq.Conn, name string) (tables []*disclosure.Table, err error) {
-	publications, err := sqlq.Column[[]byte](tx.Query(`SELECT cells FROM release WHERE name = ?`, name))
+	publications, err := tx.Query(`SELECT cells FROM release WHERE name = ?`, name).Column[[]byte]()
 	if err != nil {
 		return nil, err
 	}

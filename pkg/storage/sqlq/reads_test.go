@@ -30,7 +30,7 @@ func TestCountReads_NamesStatementsThatScanATable(t *testing.T) {
 	const withIndex = `SELECT count(*) FROM record WHERE id IN (SELECT value FROM json_each('[1]'))`
 	var reads sqlq.Reads
 	conn := sqlq.Read(sqlq.CountReads(t.Context(), &reads), db)
-	if ids, err := sqlq.Column[int](conn.Query(withoutIndex)); err != nil || !cmp.Equal(ids, []int{1, 2}) {
+	if ids, err := conn.Query(withoutIndex).Column[int](); err != nil || !cmp.Equal(ids, []int{1, 2}) {
 		t.Errorf("ids = %v, %v; want 1 and 2", ids, err)
 	}
 	if err := conn.Query(withIndex).Scan(new(int)); err != nil {

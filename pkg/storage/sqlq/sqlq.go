@@ -151,7 +151,7 @@ func (q Query) EachInto(columns []any, visit func() error) error {
 }
 
 // Select returns a copy of *row for each row of the query. The columns must point to the fields of *row.
-func Select[Row any](q Query, row *Row, columns ...any) (rows []Row, err error) {
+func (q Query) Select[Row any](row *Row, columns ...any) (rows []Row, err error) {
 	err = q.EachInto(columns, func() error {
 		rows = append(rows, *row)
 		return nil
@@ -160,16 +160,16 @@ func Select[Row any](q Query, row *Row, columns ...any) (rows []Row, err error) 
 }
 
 // Column returns the value of each row of a query that selects one column.
-func Column[T any](q Query) ([]T, error) {
+func (q Query) Column[T any]() ([]T, error) {
 	var value T
-	return Select(q, &value, &value)
+	return q.Select(&value, &value)
 }
 
 // Strings is Column for a text column.
-func (q Query) Strings() ([]string, error) { return Column[string](q) }
+func (q Query) Strings() ([]string, error) { return q.Column[string]() }
 
 // Values runs the query and returns a T for each row. scan fills the T from the row.
-func Values[T any](q Query, scan func(row *sql.Rows, value *T) error) (values []T, err error) {
+func (q Query) Values[T any](scan func(row *sql.Rows, value *T) error) (values []T, err error) {
 	err = q.Each(func(row *sql.Rows) error {
 		var zero T
 		values = append(values, zero)
@@ -180,8 +180,8 @@ func Values[T any](q Query, scan func(row *sql.Rows, value *T) error) (values []
 
 // Messages runs the query and returns a pointer to a new T for each row. scan fills the T from the row. Use it instead
 // of Values for types that must not be copied, such as protobuf messages.
-func Messages[T any](q Query, scan func(row *sql.Rows, message *T) error) ([]*T, error) {
-	return Values(q, func(row *sql.Rows, message **T) error {
+func (q Query) Messages[T any](scan func(row *sql.Rows, message *T) error) ([]*T, error) {
+	return q.Values(func(row *sql.Rows, message **T) error {
 		*message = new(T)
 		return scan(row, *message)
 	})

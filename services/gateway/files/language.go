@@ -6,14 +6,13 @@ import (
 	"tavolo/pkg/bus/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/rpc"
 )
 
 // If the account cannot be read, the browser's language serves.
 func (fl *Files) language(r *http.Request) string {
 	var me *peoplev1.MeResponse
 	if caller := access.CallerFrom(r.Context()); caller.Account != "" && caller.Device != "" {
-		me, _ = rpc.CallPeople(r.Context(), fl.API, peoplecall.Me, &peoplev1.MeRequest{Device: caller.Device})
+		me, _ = fl.API.CallPeople(r.Context(), peoplecall.Me, &peoplev1.MeRequest{Device: caller.Device})
 	}
 	return access.PageLanguage(r, me.GetMe().GetLanguage())
 }

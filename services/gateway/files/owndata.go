@@ -89,13 +89,13 @@ func (fl *Files) collectOwnData(
 		return nil, err
 	}
 
-	notifications, err := rpc.CallPeople(ctx, fl.API, peoplecall.News,
+	notifications, err := fl.API.CallPeople(ctx, peoplecall.News,
 		&peoplev1.NewsRequest{Account: reqCtx.Account, Whole: true}) // Whole: do not mask email addresses
 	if err != nil {
 		return nil, err
 	}
 
-	drafts, err := rpc.CallPeople(ctx, fl.API, peoplecall.QuestionnaireDrafts,
+	drafts, err := fl.API.CallPeople(ctx, peoplecall.QuestionnaireDrafts,
 		&peoplev1.QuestionnaireDraftsRequest{Account: reqCtx.Account})
 	if err != nil {
 		return nil, err

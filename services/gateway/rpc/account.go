@@ -44,7 +44,7 @@ func (api *API) syncAndLoadMe(ctx context.Context, device string, mode ledgerFai
 		request.Token = reqCtx.TokenHash()
 	}
 
-	response, err := CallPeople(ctx, api, peoplecall.Me, request)
+	response, err := api.CallPeople(ctx, peoplecall.Me, request)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func (api *API) becomeParticipant(
 	}
 
 	joinReq := &peoplev1.BecomeRequest{Account: reqCtx.Account, Here: reqCtx.Device, Seat: req}
-	if _, err := CallPeople(ctx, api, peoplecall.JoinAsParticipant, joinReq); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.JoinAsParticipant, joinReq); err != nil {
 		return nil, err
 	}
 
@@ -118,7 +118,7 @@ func (api *API) rename(
 	}
 
 	renameReq := &peoplev1.RenameRequest{Account: reqCtx.Account, Name: req.Name}
-	if _, err := CallPeople(ctx, api, peoplecall.Rename, renameReq); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.Rename, renameReq); err != nil {
 		return nil, err
 	}
 
@@ -138,7 +138,7 @@ func (api *API) setLanguage(
 	}
 
 	languageReq := &peoplev1.LanguageRequest{Account: reqCtx.Account, Language: req.Language}
-	return changeAccount(ctx, api, peoplecall.SetLanguage, languageReq)
+	return api.changeAccount(ctx, peoplecall.SetLanguage, languageReq)
 }
 
 func (api *API) switchPerson(
@@ -147,7 +147,7 @@ func (api *API) switchPerson(
 	if reqCtx.Device == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
-	return changeAccount(ctx, api, peoplecall.SwitchPerson, &peoplev1.SwitchRequest{
+	return api.changeAccount(ctx, peoplecall.SwitchPerson, &peoplev1.SwitchRequest{
 		Device: reqCtx.Device, Account: req.Account,
 	})
 }
@@ -177,7 +177,7 @@ func (api *API) signOut(
 		}
 		if reqCtx.Operator {
 			signOutReq := &peoplev1.SignOutRequest{Account: req.Account, Device: req.Device}
-			_, err := CallPeople(ctx, api, peoplecall.SignOut, signOutReq)
+			_, err := api.CallPeople(ctx, peoplecall.SignOut, signOutReq)
 			return &apiv1.MeView{}, err
 		}
 	}
@@ -192,7 +192,7 @@ func (api *API) signOut(
 		method = peoplecall.ExpelIntruder
 	}
 
-	response, err := CallPeople(ctx, api, method, &peoplev1.SignOutRequest{
+	response, err := api.CallPeople(ctx, method, &peoplev1.SignOutRequest{
 		Account: reqCtx.Account,
 		Here:    reqCtx.Device,
 		Device:  cmp.Or(req.Device, reqCtx.Device),
@@ -214,13 +214,13 @@ func (api *API) listDevices(
 	if err != nil {
 		return nil, err
 	}
-	return CallPeople(ctx, api, peoplecall.ListDevices, &peoplev1.DevicesRequest{Account: account, Here: reqCtx.Device})
+	return api.CallPeople(ctx, peoplecall.ListDevices, &peoplev1.DevicesRequest{Account: account, Here: reqCtx.Device})
 }
 
 func (api *API) approveDevice(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowDeviceRequest,
 ) (*apiv1.MeView, error) {
-	return changeAccount(ctx, api, peoplecall.ApproveDevice, &peoplev1.KnowRequest{
+	return api.changeAccount(ctx, peoplecall.ApproveDevice, &peoplev1.KnowRequest{
 		Account: reqCtx.Account,
 		Here:    reqCtx.Device,
 		Device:  req.Device,
@@ -230,15 +230,15 @@ func (api *API) approveDevice(
 func (api *API) dismissAdmission(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.DismissAdmissionRequest,
 ) (*apiv1.MeView, error) {
-	return changeAccount(ctx, api, peoplecall.DismissAdmission, &peoplev1.DismissRequest{
+	return api.changeAccount(ctx, peoplecall.DismissAdmission, &peoplev1.DismissRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device, Admission: req.Admission,
 	})
 }
 
-func changeAccount[Req, Resp proto.Message](
-	ctx context.Context, api *API, method call.Method[Req, Resp], req Req,
+func (api *API) changeAccount[Req, Resp proto.Message](
+	ctx context.Context, method call.Method[Req, Resp], req Req,
 ) (*apiv1.MeView, error) {
-	if _, err := CallPeople(ctx, api, method, req); err != nil {
+	if _, err := api.CallPeople(ctx, method, req); err != nil {
 		return nil, err
 	}
 	return api.getMe(ctx, access.FromContext(ctx), nil)

@@ -19,7 +19,7 @@ func (api *API) listArrivals(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.ListArrivalsRequest,
 ) (*apiv1.ListArrivalsResponse, error) {
 	listRequest := &apiv1.ListGrantsRequest{Workspace: req.Workspace, Initiative: req.Initiative}
-	accounts, err := CallPeople(ctx, api, peoplecall.ListGrants, listRequest)
+	accounts, err := api.CallPeople(ctx, peoplecall.ListGrants, listRequest)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (api *API) listArrivals(
 func (api *API) admitNewcomers(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ConfirmReturnRequest,
 ) (*apiv1.ConfirmReturnResponse, error) {
-	result, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req})
+	result, err := api.CallPeople(ctx, peoplecall.ConfirmRecovery, &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req})
 	if err != nil {
 		return nil, err
 	}

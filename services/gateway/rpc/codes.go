@@ -64,19 +64,19 @@ func invitationLookup(secret string) *peoplev1.LookRequest {
 
 // Typed codes are rate-limited, because there are only 900 million of them. Link secrets are not: 128 bits cannot be
 // guessed, and a limit would let an attacker lock other people out.
-func callWithInvitation[Req, Resp proto.Message](
-	ctx context.Context, api *API, lookup *peoplev1.LookRequest, method call.Method[Req, Resp], req Req,
+func (api *API) callWithInvitation[Req, Resp proto.Message](
+	ctx context.Context, lookup *peoplev1.LookRequest, method call.Method[Req, Resp], req Req,
 ) (Resp, error) {
 	if !lookup.Code {
-		return CallPeople(ctx, api, method, req)
+		return api.CallPeople(ctx, method, req)
 	}
-	return CallWithCode(ctx, api, method, req)
+	return api.CallWithCode(ctx, method, req)
 }
 
 // CallWithCode sends a request that contains a guessable secret, such as a short code or a recovery phrase. Wrong
 // guesses are rate-limited per IP address and overall. Once a limit is reached, it returns account/too-many-tries.
-func CallWithCode[Req, Resp proto.Message](
-	ctx context.Context, api *API, method call.Method[Req, Resp], req Req,
+func (api *API) CallWithCode[Req, Resp proto.Message](
+	ctx context.Context, method call.Method[Req, Resp], req Req,
 ) (response Resp, err error) {
 	limits, clientAddress := api.codeLimits, access.FromContext(ctx).Remote
 	// Handle one guess at a time, so that parallel guesses cannot exceed the limits.
@@ -92,7 +92,7 @@ func CallWithCode[Req, Resp proto.Message](
 	}
 
 	if method.Service == peoplecall.Service {
-		response, err = CallPeople(ctx, api, method, req)
+		response, err = api.CallPeople(ctx, method, req)
 	} else {
 		response, err = bus.Call(ctx, api.Conn, method, req)
 	}

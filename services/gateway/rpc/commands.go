@@ -199,7 +199,7 @@ func (api *API) grantToFounder(ctx context.Context, req *access.Request) {
 	}
 
 	grantReq := &peoplev1.BelongRequest{Account: caller.Account, Workspace: workspace}
-	if _, err := CallPeople(ctx, api, peoplecall.MakeAdmin, grantReq); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.MakeAdmin, grantReq); err != nil {
 		api.warn(ctx, "gateway: failed to grant the administrator right to the workspace's founder", workspace, err)
 	}
 }

@@ -60,11 +60,11 @@ func unfinishedSessions(group *apiv1.InitiativeView) (ids []string) {
 // revokeInvitations only logs a failure, because the group has already ended and the ledger enrols no one in it.
 func (api *API) revokeInvitations(ctx context.Context, req *access.Request) {
 	target := req.Target()
-	list, err := CallPeople(ctx, api, peoplecall.ListInvitations,
+	list, err := api.CallPeople(ctx, peoplecall.ListInvitations,
 		&apiv1.ListInvitationsRequest{Workspace: target.Workspace, Initiative: target.Initiative})
 	for _, invitation := range list.GetInvitations() {
 		if err == nil {
-			_, err = CallPeople(ctx, api, peoplecall.RevokeInvitation, &apiv1.RevokeInvitationRequest{
+			_, err = api.CallPeople(ctx, peoplecall.RevokeInvitation, &apiv1.RevokeInvitationRequest{
 				Workspace: target.Workspace, Initiative: target.Initiative, Id: invitation.Id,
 			})
 		}

@@ -42,8 +42,8 @@ func (api *API) requireManager(ctx context.Context, filter *feedv1.Subscriptions
 
 // callOnWebhook sends a request about a webhook to the feeds service, after checking that the caller manages the
 // webhook's subscription. entriesToReplay has the numbers of undelivered feed entries; only the method Replay uses it.
-func callOnWebhook[Resp proto.Message](
-	ctx context.Context, api *API, method call.Method[*feedv1.WebhookActRequest, Resp], webhook string,
+func (api *API) callOnWebhook[Resp proto.Message](
+	ctx context.Context, method call.Method[*feedv1.WebhookActRequest, Resp], webhook string,
 	entriesToReplay ...uint64,
 ) (response Resp, err error) {
 	if err := api.requireManager(ctx, &feedv1.SubscriptionsRequest{Webhook: webhook}); err != nil {
@@ -65,7 +65,7 @@ func (api *API) createSubscription(
 		Scope: req.Scope, Label: req.Label, Days: req.Days, UntilRevoked: req.UntilRevoked, Token: access.HashSecret(token),
 	})
 	if err == nil && reqCtx.Account != "" {
-		_, err = CallPeople(ctx, api, peoplecall.NoteSubscription, &peoplev1.NoteSubscriptionRequest{
+		_, err = api.CallPeople(ctx, peoplecall.NoteSubscription, &peoplev1.NoteSubscriptionRequest{
 			Subscription: subscription.Id, Scope: req.Scope, Account: reqCtx.Account,
 		})
 	}
@@ -104,32 +104,32 @@ func (api *API) addWebhook(
 func (api *API) testWebhook(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.TestWebhookRequest,
 ) (*feedv1.WebhookTested, error) {
-	return callOnWebhook(ctx, api, feedcall.TestWebhook, req.Webhook)
+	return api.callOnWebhook(ctx, feedcall.TestWebhook, req.Webhook)
 }
 
 func (api *API) enableWebhook(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.EnableWebhookRequest,
 ) (*feedv1.Webhook, error) {
-	return callOnWebhook(ctx, api, feedcall.EnableWebhook, req.Webhook)
+	return api.callOnWebhook(ctx, feedcall.EnableWebhook, req.Webhook)
 }
 
 func (api *API) endWebhook(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.EndWebhookRequest,
 ) (*apiv1.EndWebhookResponse, error) {
-	_, err := callOnWebhook(ctx, api, feedcall.EndWebhook, req.Webhook)
+	_, err := api.callOnWebhook(ctx, feedcall.EndWebhook, req.Webhook)
 	return &apiv1.EndWebhookResponse{}, err
 }
 
 func (api *API) listDeadLetters(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.ListDeadLettersRequest,
 ) (*feedv1.DeadLettersResponse, error) {
-	return callOnWebhook(ctx, api, feedcall.DeadLetters, req.Webhook)
+	return api.callOnWebhook(ctx, feedcall.DeadLetters, req.Webhook)
 }
 
 func (api *API) replayDeadLetters(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.ReplayDeadLettersRequest,
 ) (*feedv1.ReplayResponse, error) {
-	return callOnWebhook(ctx, api, feedcall.Replay, req.Webhook, req.Numbers...)
+	return api.callOnWebhook(ctx, feedcall.Replay, req.Webhook, req.Numbers...)
 }
 
 // listEntries returns one page of a feed of decisions. req.Scope selects the decisions, and the caller must manage that

@@ -17,7 +17,7 @@ import (
 func (api *API) requestOwnErasure(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.AskToBeForgottenRequest,
 ) (*apiv1.MeView, error) {
-	return changeAccount(ctx, api, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
+	return api.changeAccount(ctx, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device,
 	})
 }
@@ -25,7 +25,7 @@ func (api *API) requestOwnErasure(
 func (api *API) cancelOwnErasure(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.StayRequest,
 ) (*apiv1.MeView, error) {
-	return changeAccount(ctx, api, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
+	return api.changeAccount(ctx, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
 }
 
 // The caller must administer the workspace; facilitating the group is not enough.
@@ -54,7 +54,7 @@ func (api *API) forgetPerson(
 		return nil, decider.Refuse("initiative/forgotten")
 	}
 
-	erasure, err := CallPeople(ctx, api, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
+	erasure, err := api.CallPeople(ctx, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
 		Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant, Reason: req.Reason,
 		AtOnce: req.AtOnce, Actor: reqCtx.Actor(access.Target(req)),
 	})
@@ -68,7 +68,7 @@ func (api *API) listErasures(
 	if !reqCtx.AdministersWorkspace(req.Workspace) {
 		return nil, access.NotPermitted(apipath.AccountServiceListErasures)
 	}
-	return CallPeople(ctx, api, peoplecall.ListErasures, req)
+	return api.CallPeople(ctx, peoplecall.ListErasures, req)
 }
 
 // cancelErasure needs no passkey, because it destroys nothing.
@@ -78,5 +78,5 @@ func (api *API) cancelErasure(
 	if !reqCtx.AdministersWorkspace(req.Workspace) {
 		return nil, access.NotPermitted(apipath.AccountServiceCancelErasure)
 	}
-	return CallPeople(ctx, api, peoplecall.CancelOthersErasure, req)
+	return api.CallPeople(ctx, peoplecall.CancelOthersErasure, req)
 }

@@ -44,7 +44,7 @@ func (api *API) handOver(
 	}
 
 	change := &peoplev1.HandOverRequest{Handover: req, Here: reqCtx.Device, Own: reqCtx.GrantIn(target), OnlyLook: true}
-	if _, err := CallPeople(ctx, api, peoplecall.HandOver, change); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.HandOver, change); err != nil {
 		return nil, err
 	}
 
@@ -64,7 +64,7 @@ func (api *API) handOver(
 	}
 
 	change.OnlyLook = false
-	return CallPeople(ctx, api, peoplecall.HandOver, change)
+	return api.CallPeople(ctx, peoplecall.HandOver, change)
 }
 
 // checkGiver needs a proven identity, or a facilitator could print a colleague's card and retire her with it.
@@ -84,7 +84,7 @@ func (api *API) checkGiver(ctx context.Context, req *apiv1.HandOverRequest) erro
 }
 
 func (api *API) giversSeat(ctx context.Context, req *apiv1.HandOverRequest, group *apiv1.InitiativeView) (string, error) {
-	list, err := CallPeople(ctx, api, peoplecall.ListGrants,
+	list, err := api.CallPeople(ctx, peoplecall.ListGrants,
 		&apiv1.ListGrantsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
 	if err != nil || req.Giver == "" {
 		return "", err
@@ -107,7 +107,7 @@ func (api *API) answerHandover(
 		}
 	}
 
-	return changeAccount(ctx, api, peoplecall.AnswerHandover, &peoplev1.AnswerHandoverRequest{
+	return api.changeAccount(ctx, peoplecall.AnswerHandover, &peoplev1.AnswerHandoverRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device, Answer: req,
 	})
 }

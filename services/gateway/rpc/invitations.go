@@ -71,7 +71,7 @@ func (api *API) invite(
 	linkSecret, linkSecretHash := NewInvitation()
 	return retryWhileTaken(func() (*apiv1.InvitationMade, error) { // the random short code may already be in use
 		shortCode := newCode()
-		stored, err := CallPeople(ctx, api, peoplecall.Invite, &peoplev1.InviteRequest{
+		stored, err := api.CallPeople(ctx, peoplecall.Invite, &peoplev1.InviteRequest{
 			Account: reqCtx.Account, Invitation: invitation, Secret: linkSecretHash, Code: access.HashSecret(shortCode),
 		})
 		if err != nil {
@@ -182,7 +182,7 @@ func gainsNothing(caller access.Caller, invitation *apiv1.InvitationView) bool {
 func (api *API) findEndedInvitation(
 	ctx context.Context, lookup *peoplev1.LookRequest, errEnded error,
 ) (*apiv1.InvitationView, error) {
-	found, err := CallPeople(ctx, api, peoplecall.ViewInvitation, &peoplev1.LookRequest{Secret: lookup.Secret, AlsoEnded: true})
+	found, err := api.CallPeople(ctx, peoplecall.ViewInvitation, &peoplev1.LookRequest{Secret: lookup.Secret, AlsoEnded: true})
 	if err != nil {
 		return nil, err
 	}
@@ -196,7 +196,7 @@ func (api *API) findEndedInvitation(
 }
 
 func (api *API) findInvitation(ctx context.Context, lookup *peoplev1.LookRequest) (*apiv1.InvitationView, error) {
-	response, err := callWithInvitation(ctx, api, lookup, peoplecall.ViewInvitation, lookup)
+	response, err := api.callWithInvitation(ctx, lookup, peoplecall.ViewInvitation, lookup)
 	if err != nil || !response.Invitation.GetUntilMeetingEnds() {
 		return response.GetInvitation(), err
 	}
@@ -236,7 +236,7 @@ func withoutEnded[Req interface {
 	return func(
 		api *API, ctx context.Context, _ *access.RequestContext, req Req,
 	) (*apiv1.ListInvitationsResponse, error) {
-		stored, err := CallPeople(ctx, api, method, req)
+		stored, err := api.CallPeople(ctx, method, req)
 		if err != nil {
 			return nil, err
 		}
@@ -331,7 +331,7 @@ func (api *API) enter(
 	}
 
 	newDeviceToken := NewToken()
-	signIn, err := callWithInvitation(ctx, api, lookup, peoplecall.Enter, &peoplev1.EnterRequest{
+	signIn, err := api.callWithInvitation(ctx, lookup, peoplecall.Enter, &peoplev1.EnterRequest{
 		Invitation: lookup, Entry: forwardedReq, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
 		Kind: reqCtx.DeviceKind, MeetingRuns: isRunning(meeting),
 	})

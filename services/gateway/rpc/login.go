@@ -31,7 +31,7 @@ func (api *API) beginLogin(
 		attempt.Account, attempt.Here = reqCtx.Account, reqCtx.Device
 	}
 
-	response, err := CallPeople(ctx, api, peoplecall.BeginLogin, attempt)
+	response, err := api.CallPeople(ctx, peoplecall.BeginLogin, attempt)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func (api *API) finishLogin(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.UseLoginRequest,
 ) (*apiv1.MeView, error) {
 	newDeviceToken := NewToken()
-	signIn, err := CallPeople(ctx, api, peoplecall.UseLogin, &peoplev1.UseLoginRequest{
+	signIn, err := api.CallPeople(ctx, peoplecall.UseLogin, &peoplev1.UseLoginRequest{
 		Query: req.Query, Account: reqCtx.Account, Here: reqCtx.Device, Browser: access.HashSecret(reqCtx.LoginSecret),
 		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
 	})
@@ -66,5 +66,5 @@ func (api *API) removeLogin(
 	if err := api.checkPasskey(ctx, reqCtx.Caller, noWorkspace); err != nil {
 		return nil, err
 	}
-	return changeAccount(ctx, api, peoplecall.RemoveLogin, &peoplev1.RemoveLoginRequest{Account: reqCtx.Account})
+	return api.changeAccount(ctx, peoplecall.RemoveLogin, &peoplev1.RemoveLoginRequest{Account: reqCtx.Account})
 }

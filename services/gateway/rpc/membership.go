@@ -99,7 +99,7 @@ func (api *API) setAccess(ctx context.Context, req *access.Request, participant 
 			continue // restoring access must not lower a grant
 		}
 
-		_, err := CallPeople(ctx, api, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
+		_, err := api.CallPeople(ctx, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
 			Own: req.Caller.GrantIn(target), // callers cannot give or remove more than their own grant
 			Change: &apiv1.SetGrantRequest{
 				Workspace: target.Workspace, Initiative: target.Initiative, Account: account.Account, Grant: grant,

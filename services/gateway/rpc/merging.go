@@ -136,7 +136,7 @@ func (api *API) recordMerges(
 		}
 	}
 
-	_, err = CallPeople(ctx, api, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
+	_, err = api.CallPeople(ctx, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, Merged: mainIDByDuplicate, Proved: verifiedIDs,
 		By: access.CallerFrom(ctx).Account, KeptSecrets: keptSecrets,
 	})
@@ -147,7 +147,7 @@ func (api *API) recordMerges(
 func (api *API) confirmMerge(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowSeatRequest,
 ) (*apiv1.MeView, error) {
-	return changeAccount(ctx, api, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
+	return api.changeAccount(ctx, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device, Seat: req,
 	})
 }

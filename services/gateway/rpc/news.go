@@ -15,17 +15,17 @@ import (
 func (api *API) getNotificationSettings(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.GetNewsRequest,
 ) (*apiv1.NewsView, error) {
-	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account})
+	return api.CallPeople(ctx, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account})
 }
 
 func (api *API) addNotificationChannel(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskForNewsRequest,
 ) (*apiv1.NewsView, error) {
-	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Here: reqCtx.Device, Ask: req})
+	return api.CallPeople(ctx, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Here: reqCtx.Device, Ask: req})
 }
 
 func (api *API) removeNotificationChannel(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.StopNewsRequest,
 ) (*apiv1.NewsView, error) {
-	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Stop: req.Id})
+	return api.CallPeople(ctx, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Stop: req.Id})
 }

@@ -29,7 +29,7 @@ func pageOrigin(reqCtx *access.RequestContext) string {
 func (api *API) beginPasskey(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskPasskeyRequest,
 ) (*apiv1.PasskeyChallenge, error) {
-	return CallPeople(ctx, api, peoplecall.BeginPasskey, &peoplev1.AskPasskeyRequest{
+	return api.CallPeople(ctx, peoplecall.BeginPasskey, &peoplev1.AskPasskeyRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device, Use: req.Use, Origin: pageOrigin(reqCtx),
 	})
 }
@@ -38,7 +38,7 @@ func (api *API) usePasskey(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.UsePasskeyRequest,
 ) (*apiv1.MeView, error) {
 	newDeviceToken := NewToken()
-	signIn, err := CallWithCode(ctx, api, peoplecall.UsePasskey, &peoplev1.UsePasskeyRequest{
+	signIn, err := api.CallWithCode(ctx, peoplecall.UsePasskey, &peoplev1.UsePasskeyRequest{
 		Said:    req,
 		Account: reqCtx.Account, Here: reqCtx.Device, Origin: pageOrigin(reqCtx),
 		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
@@ -71,7 +71,7 @@ func (api *API) listPasskeys(
 		}
 	}
 
-	list, err := CallPeople(ctx, api, peoplecall.ListPasskeys, req)
+	list, err := api.CallPeople(ctx, peoplecall.ListPasskeys, req)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func (api *API) removePasskey(
 		return nil, decider.Refuse("account/wrong-passkey")
 	}
 
-	remaining, err := CallPeople(ctx, api, peoplecall.RemovePasskey, &peoplev1.RemovePasskeyRequest{
+	remaining, err := api.CallPeople(ctx, peoplecall.RemovePasskey, &peoplev1.RemovePasskeyRequest{
 		Account: account, Here: reqCtx.Device, Id: id,
 	})
 	if err != nil || reqCtx.Operator {
@@ -114,7 +114,7 @@ func (api *API) setPasskeyPolicy(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RequirePasskeysRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
 	// This call checks the caller's passkey. Because Required is set, it then stores that value as the new policy.
-	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+	_, err := api.CallPeople(ctx, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device, Workspace: req.Workspace, Required: proto.Bool(req.Required),
 	})
 	if err != nil || reqCtx.Operator { // the server's operator has no passkeys to list

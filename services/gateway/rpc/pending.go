@@ -41,7 +41,7 @@ func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error
 		return err
 	}
 
-	_, err = CallPeople(ctx, api, peoplecall.ConfirmRecorded, &peoplev1.PaidRequest{Owed: pending})
+	_, err = api.CallPeople(ctx, peoplecall.ConfirmRecorded, &peoplev1.PaidRequest{Owed: pending})
 
 	return err
 }

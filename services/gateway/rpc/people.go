@@ -24,8 +24,8 @@ var readOnlyPeopleCalls = []string{
 
 // CallPeople sends a request to the people service, without authorization. After a request that may change a sign-in or
 // a permission, it clears the cache of callers, so that the change applies to the next request.
-func CallPeople[Req, Resp proto.Message](
-	ctx context.Context, api *API, method call.Method[Req, Resp], req Req,
+func (api *API) CallPeople[Req, Resp proto.Message](
+	ctx context.Context, method call.Method[Req, Resp], req Req,
 ) (Resp, error) {
 	if !slices.Contains(readOnlyPeopleCalls, method.Subject) {
 		defer api.Guard.ForgetCallers()
@@ -35,7 +35,7 @@ func CallPeople[Req, Resp proto.Message](
 
 func viaPeopleService[Req, Resp proto.Message](method call.Method[Req, Resp]) handler[Req, Resp] {
 	return func(api *API, ctx context.Context, _ *access.RequestContext, req Req) (Resp, error) {
-		return CallPeople(ctx, api, method, req)
+		return api.CallPeople(ctx, method, req)
 	}
 }
 
@@ -53,7 +53,7 @@ func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspac
 		return nil // the operator has no passkey
 	}
 
-	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+	_, err := api.CallPeople(ctx, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
 		Account: caller.Account, Here: caller.Device, Workspace: workspace,
 	})
 
@@ -67,7 +67,7 @@ func (api *API) CheckNamesExport(ctx context.Context, caller access.Caller, work
 		return nil
 	}
 
-	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+	_, err := api.CallPeople(ctx, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
 		Account: caller.Account, Here: caller.Device, Workspace: workspace, OnlyIfRequired: true,
 	})
 

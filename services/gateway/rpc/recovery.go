@@ -39,7 +39,7 @@ func (api *API) createRecoveryPhrase(
 	}
 
 	return newRecoveryPhrase(reqCtx.Base, func(secretHash []byte) error {
-		_, err := CallPeople(ctx, api, peoplecall.SetRecoveryWords, &peoplev1.KeepWayBackRequest{
+		_, err := api.CallPeople(ctx, peoplecall.SetRecoveryWords, &peoplev1.KeepWayBackRequest{
 			Account: reqCtx.Account, Here: reqCtx.Device, Secret: secretHash,
 		})
 		return err
@@ -103,7 +103,7 @@ func (api *API) makeCard(
 		By: reqCtx.Account, Name: cmp.Or(member.Name, member.Ref), OnlyLook: true,
 		Card: &apiv1.MakeCardRequest{Workspace: req.Workspace, Initiative: req.Initiative, Participant: member.Participant},
 	}
-	if _, err := CallPeople(ctx, api, peoplecall.KeepCard, keep); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.KeepCard, keep); err != nil {
 		return nil, err
 	}
 
@@ -117,7 +117,7 @@ func (api *API) makeCard(
 
 	return newRecoveryPhrase(reqCtx.Base, func(secretHash []byte) error {
 		keep.OnlyLook, keep.Secret = false, secretHash
-		_, err := CallPeople(ctx, api, peoplecall.KeepCard, keep)
+		_, err := api.CallPeople(ctx, peoplecall.KeepCard, keep)
 		return err
 	})
 }
@@ -139,7 +139,7 @@ func (api *API) recoverAccount(
 	}
 
 	newDeviceToken := NewToken()
-	signIn, err := CallWithCode(ctx, api, peoplecall.Recover, &peoplev1.ComeBackRequest{
+	signIn, err := api.CallWithCode(ctx, peoplecall.Recover, &peoplev1.ComeBackRequest{
 		Secret: access.HashSecret(secret), Icon: isShortcut, Shared: req.Shared,
 		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
 	})
@@ -179,7 +179,7 @@ func (api *API) requestRecovery(
 ) (*apiv1.MeView, error) {
 	if req.Withdraw {
 		withdrawal := &peoplev1.AskBackRequest{Token: reqCtx.TokenHash(), Withdraw: true}
-		return changeAccount(ctx, api, peoplecall.RequestRecovery, withdrawal)
+		return api.changeAccount(ctx, peoplecall.RequestRecovery, withdrawal)
 	}
 
 	invitation, newDeviceToken := invitationLookup(req.Secret), NewToken()
@@ -187,7 +187,7 @@ func (api *API) requestRecovery(
 		return nil, err
 	}
 
-	pendingSignIn, err := callWithInvitation(ctx, api, invitation, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
+	pendingSignIn, err := api.callWithInvitation(ctx, invitation, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
 		Invitation: invitation, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
 		Kind: reqCtx.DeviceKind, Shared: req.Shared, EndsEvaluation: req.EndsEvaluation,
 	})
@@ -213,7 +213,7 @@ func (api *API) confirmRecovery(
 	}
 
 	dryRun := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req, OnlyLook: true}
-	if _, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, dryRun); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.ConfirmRecovery, dryRun); err != nil {
 		return nil, err
 	}
 
@@ -229,7 +229,7 @@ func (api *API) confirmRecovery(
 	}
 
 	confirmation := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req}
-	recoveryResult, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, confirmation)
+	recoveryResult, err := api.CallPeople(ctx, peoplecall.ConfirmRecovery, confirmation)
 	if err != nil {
 		return nil, err
 	}

@@ -28,7 +28,7 @@ func (api *API) setGrant(
 		}
 	}
 
-	list, err := CallPeople(ctx, api, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
+	list, err := api.CallPeople(ctx, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
 		Change: req, Account: reqCtx.Account,
 		// The caller's own grants limit what they may give or remove.
 		Own:            reqCtx.GrantIn(access.Target(req)),
@@ -53,7 +53,7 @@ func (api *API) withdrawRight(
 		return nil, err
 	}
 
-	return CallPeople(ctx, api, peoplecall.WithdrawRight, req)
+	return api.CallPeople(ctx, peoplecall.WithdrawRight, req)
 }
 
 // renewRight returns account/own-right if callers try to renew their own right.
@@ -67,7 +67,7 @@ func (api *API) renewRight(
 		return nil, err
 	}
 
-	return CallPeople(ctx, api, peoplecall.RenewRight, &peoplev1.RenewRightRequest{Renewal: req, By: reqCtx.Account})
+	return api.CallPeople(ctx, peoplecall.RenewRight, &peoplev1.RenewRightRequest{Renewal: req, By: reqCtx.Account})
 }
 
 // createToken creates an API token. The secret is returned only in this response; the people service stores its hash.
@@ -83,7 +83,7 @@ func (api *API) createToken(
 	}
 
 	secret := access.APITokenPrefix + NewToken()
-	token, err := CallPeople(ctx, api, peoplecall.StoreToken, &peoplev1.KeepTokenRequest{
+	token, err := api.CallPeople(ctx, peoplecall.StoreToken, &peoplev1.KeepTokenRequest{
 		Token: req, Secret: access.HashSecret(secret), Account: reqCtx.Account,
 	})
 

@@ -28,7 +28,7 @@ func (api *API) sendNotingSecrets(
 		return send(commandID)
 	}
 
-	if _, err := CallPeople(ctx, api, peoplecall.NoteSecrets, note); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.NoteSecrets, note); err != nil {
 		return nil, err
 	}
 	receipt, err := send(commandID)
@@ -48,7 +48,7 @@ func (api *API) sendNotingSecrets(
 	}
 
 	note.Device = req.Caller.Device
-	if _, err := CallPeople(ctx, api, peoplecall.NoteSecrets, note); err != nil {
+	if _, err := api.CallPeople(ctx, peoplecall.NoteSecrets, note); err != nil {
 		api.warn(ctx, "gateway: failed to note which device entered a secret", req.Target().Workspace, err)
 	}
 	return receipt, nil
@@ -103,7 +103,7 @@ func (api *API) enteredSecrets(ctx context.Context, caller access.Caller, names 
 	if len(names) == 0 {
 		return nil, nil
 	}
-	entered, err := CallPeople(ctx, api, peoplecall.EnteredSecrets,
+	entered, err := api.CallPeople(ctx, peoplecall.EnteredSecrets,
 		&peoplev1.EnteredSecretsRequest{Secrets: names, Device: caller.Device})
 	return entered.GetSecrets(), err
 }
@@ -128,7 +128,7 @@ func (api *API) LimitOwnAnswers(
 	}
 
 	req.Respondent, req.BeforeMerge = joinedAs, true
-	own, err := CallPeople(ctx, api, peoplecall.Me, &peoplev1.MeRequest{Device: caller.Device})
+	own, err := api.CallPeople(ctx, peoplecall.Me, &peoplev1.MeRequest{Device: caller.Device})
 	return err == nil && own.Me.GetAdmitted() == nil, err
 }
 

@@ -53,7 +53,7 @@ func (api *API) describeVisitor(
 	if caller.Account == "" {
 		return nil, decider.Refuse("visit/not-evaluator")
 	}
-	return CallPeople(ctx, api, peoplecall.Visitor, &peoplev1.VisitorRequest{
+	return api.CallPeople(ctx, peoplecall.Visitor, &peoplev1.VisitorRequest{
 		Account: caller.Account, Workspace: group.Workspace, Initiative: group.Initiative,
 	})
 }

@@ -71,5 +71,5 @@ func HashCode(code string) []byte {
 // LookUpCode returns the person to whom a paper code was issued, and the questionnaire for which it is valid.
 // Attempts with wrong codes are rate-limited.
 func LookUpCode(r *Request, code string) (*ballotsv1.CodeResponse, error) {
-	return rpc.CallWithCode(r.Context(), r.API, ballotcall.LookUpCode, &ballotsv1.CodeRequest{Code: HashCode(code)})
+	return r.API.CallWithCode(r.Context(), ballotcall.LookUpCode, &ballotsv1.CodeRequest{Code: HashCode(code)})
 }

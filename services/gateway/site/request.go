@@ -15,7 +15,6 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/forms"
 )
 
@@ -101,7 +100,7 @@ func (r *Request) callerProfile() *apiv1.MeView {
 		ctx, cancel := context.WithTimeout(r.Context(), headerQueryTimeout)
 		defer cancel()
 
-		response, _ := rpc.CallPeople(ctx, r.API, peoplecall.Me, &peoplev1.MeRequest{Device: r.Caller().Device})
+		response, _ := r.API.CallPeople(ctx, peoplecall.Me, &peoplev1.MeRequest{Device: r.Caller().Device})
 		r.cachedProfile = cmp.Or(response.GetMe(), &apiv1.MeView{})
 	}
 

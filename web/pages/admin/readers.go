@@ -142,7 +142,7 @@ func showEvaluators(r *site.Request) (err error) {
 		return err
 	}
 	request := &peoplev1.EvaluatorsRequest{Workspace: r.Workspace()}
-	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListEvaluators, request)
+	list, err := r.API.CallPeople(r.Context(), peoplecall.ListEvaluators, request)
 	if err != nil {
 		return err
 	}

@@ -65,7 +65,7 @@ func loadPersonalDataInput(r *site.Request) (input DataInput, err error) {
 	if !input.CanChange && len(accessLogReq.Initiatives) == 0 {
 		return input, nil // a caller without groups may see no log entries
 	}
-	accessLog, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListAdminAccesses, accessLogReq)
+	accessLog, err := r.API.CallPeople(r.Context(), peoplecall.ListAdminAccesses, accessLogReq)
 	for _, entry := range accessLog.GetLooked() {
 		input.Accesses = append(input.Accesses, AdministratorAccess{Name: entry.Name, Program: entry.Program, Opened: entry.Opened})
 	}

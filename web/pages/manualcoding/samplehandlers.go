@@ -192,7 +192,7 @@ func loadSample(r *site.Request) (sample *DecisionSample, departmentName string,
 	if err := sample.draw(r, size); err != nil {
 		return nil, "", err
 	}
-	savedJudgements, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, &peoplev1.CodingRequest{
+	savedJudgements, err := r.API.CallPeople(r.Context(), peoplecall.Coding, &peoplev1.CodingRequest{
 		Account: r.Caller().Account, Workspace: sample.Workspace, Sample: sample.Query,
 	})
 	sample.addJudgements(savedJudgements)
@@ -260,7 +260,7 @@ func (s sampleStep) show(r *site.Request) error {
 
 func loadStartedSamples(r *site.Request) (samples []StartedSample, err error) {
 	request := &peoplev1.CodingsRequest{Account: r.Caller().Account, Workspace: r.Workspace()}
-	response, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListCodings, request)
+	response, err := r.API.CallPeople(r.Context(), peoplecall.ListCodings, request)
 
 	for _, progress := range response.GetCodings() {
 		query, _ := url.ParseQuery(progress.Sample) // cannot fail: a sample's id is a query string that encode wrote
@@ -365,7 +365,7 @@ func handleSampleForm(r *site.Request) error {
 		return showProblem(r.Say("page/stale"))
 	}
 
-	if _, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, request); err != nil {
+	if _, err := r.API.CallPeople(r.Context(), peoplecall.Coding, request); err != nil {
 		step.decisionID, step.rejectedInput = decisionID, judgement
 		return showProblem(r.ReportRefusal(r.Refusal(err)))
 	}

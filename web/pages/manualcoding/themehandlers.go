@@ -143,7 +143,7 @@ func (t *themeTask) loadContributions(r *site.Request) error {
 // syncAssignments saves the theme that the user assigned to a text, unless assignment is nil. It then loads all
 // assignments from the people service into t.assignments. If finish is true, it marks the user's work as complete.
 func (t *themeTask) syncAssignments(r *site.Request, assignment *peoplev1.Coded, finish bool) (err error) {
-	t.assignments, err = rpc.CallPeople(r.Context(), r.API, peoplecall.Theming, &peoplev1.CodingRequest{
+	t.assignments, err = r.API.CallPeople(r.Context(), peoplecall.Theming, &peoplev1.CodingRequest{
 		Account: r.Caller().Account, Workspace: r.Workspace(), Sample: t.storageKey, Put: assignment, Finish: finish,
 	})
 	return err

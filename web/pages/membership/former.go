@@ -12,7 +12,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/forms"
 )
@@ -98,6 +97,6 @@ func hideFromAdmittedDevices(r *site.Request, refusals *commandv1.StateConsents)
 	for _, refusal := range refusals.Consents {
 		note.Secrets = append(note.Secrets, access.ConsentSecret(refusals.Workspace, refusals.Participant, refusal.Consent))
 	}
-	_, err := rpc.CallPeople(r.Context(), r.API, peoplecall.NoteSecrets, note)
+	_, err := r.API.CallPeople(r.Context(), peoplecall.NoteSecrets, note)
 	return err
 }

@@ -36,7 +36,7 @@ func serveManifest(r *site.Request) error {
 	// On iOS an installed app does not share the browser's cookies, so its start URL carries a sign-in secret.
 	if visit := r.AccessContext(); visit.Account != "" && isIOS(r.UserAgent()) {
 		secret := access.NewSecret(access.TokenBytes)
-		response, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
+		response, err := r.API.CallPeople(r.Context(), peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
 			Account: visit.Account, Device: visit.Device, Secret: access.HashSecret(secret),
 		})
 		// If the secret could not be stored, the installed app asks for the account's recovery phrase instead.

@@ -8,7 +8,6 @@ import (
 	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/formats/doc"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/forms"
 )
@@ -54,7 +53,7 @@ func handleSubscriptionLink(r *site.Request) error {
 	}
 
 	request := &peoplev1.NewsLinkRequest{Token: r.PathValue("token"), Confirm: action.confirm, Stop: action.stop}
-	link, err := rpc.CallPeople(r.Context(), r.API, peoplecall.NewsLink, request)
+	link, err := r.API.CallPeople(r.Context(), peoplecall.NewsLink, request)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"tavolo/pkg/text/usertext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 )
 
@@ -38,7 +37,7 @@ func callDrafts(r *site.Request, request *peoplev1.QuestionnaireDraftsRequest) (
 		return nil, nil
 	}
 
-	response, err := rpc.CallPeople(r.Context(), r.API, peoplecall.QuestionnaireDrafts, request)
+	response, err := r.API.CallPeople(r.Context(), peoplecall.QuestionnaireDrafts, request)
 	return response.GetDrafts(), err
 }
 

@@ -60,11 +60,11 @@ func newOrganisations(r *site.Request, list []questionnaire.Listed) (organisatio
 // loadInvitations calls InviteOrganisations without addresses, which sends nothing.
 func loadInvitations(r *site.Request, questionnaireID string) (*peoplev1.InviteOrganisationsResponse, error) {
 	request := &peoplev1.InviteOrganisationsRequest{Workspace: r.Workspace(), Questionnaire: questionnaireID}
-	return rpc.CallPeople(r.Context(), r.API, peoplecall.InviteOrganisations, request)
+	return r.API.CallPeople(r.Context(), peoplecall.InviteOrganisations, request)
 }
 
 func storeAddresses(r *site.Request, questionnaireID string, addresses []*peoplev1.OrganisationAddress) error {
-	_, err := rpc.CallPeople(r.Context(), r.API, peoplecall.InviteOrganisations, &peoplev1.InviteOrganisationsRequest{
+	_, err := r.API.CallPeople(r.Context(), peoplecall.InviteOrganisations, &peoplev1.InviteOrganisationsRequest{
 		Workspace: r.Workspace(), Questionnaire: questionnaireID, Language: string(r.Locale()), Addresses: addresses,
 	})
 	return err

@@ -3,7 +3,6 @@ package accountdb
 import (
 	"database/sql"
 
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -26,7 +25,7 @@ func (c Conn) convertEarlierAdmissions() error {
 		UNION ALL SELECT account, ?3 || device, how, NULL, created, known
 		FROM returned JOIN device_person USING (device, account) WHERE how = ?4 ORDER BY 5`,
 		string(HolderCard), apiv1.Returned_RETURNED_BY_CARD, devicePrefix, apiv1.Returned_RETURNED_CONFIRMED)
-	admissions, err := sqlq.Values(query, func(row *sql.Rows, a *earlierAdmission) error {
+	admissions, err := query.Values(func(row *sql.Rows, a *earlierAdmission) error {
 		return row.Scan(&a.account, &a.holder, &a.how, &a.by, &a.created, &a.isKnown)
 	})
 	if err != nil {

@@ -11,7 +11,6 @@ import (
 
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/privacy/vault"
-	"tavolo/pkg/storage/sqlq"
 	"tavolo/pkg/text/placeholder"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/people/internal/keys"
@@ -173,7 +172,7 @@ func (db *DB) rewrapColumn(tx Conn, column EncryptedColumn) (lost int, err error
 	// The first four bytes of a value hold the version (epoch) of the KEK that wraps its key.
 	selectOutdated := fmt.Sprintf(`SELECT %s, %s, %s FROM %s WHERE length(%[3]s) > ? AND substr(%[3]s, 1, 4) <> ?`,
 		column.owner, column.field, column.Name, column.Table)
-	outdated, err := sqlq.Values(tx.Query(selectOutdated, headerBytes, db.encodedEpoch()),
+	outdated, err := tx.Query(selectOutdated, headerBytes, db.encodedEpoch()).Values(
 		func(row *sql.Rows, v *encryptedValue) error { return row.Scan(&v.owner, &v.field, &v.value) })
 	if err != nil {
 		return 0, err

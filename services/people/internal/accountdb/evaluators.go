@@ -115,7 +115,7 @@ func (c Conn) endedEvaluations(condition string, args ...any) ([]*apiv1.EndedEva
 		FROM ended_evaluation JOIN account ON account.id = ended_evaluation.account
 		WHERE `+condition+` ORDER BY ended_evaluation.id DESC`, args...)
 
-	return sqlq.Messages(query, func(row *sql.Rows, ended *apiv1.EndedEvaluation) error {
+	return query.Messages(func(row *sql.Rows, ended *apiv1.EndedEvaluation) error {
 		var encryptedName []byte
 		err := row.Scan(&ended.Id, &ended.Workspace, &ended.Account, &encryptedName, sqlq.Time(&ended.At))
 		ended.Name = c.db.DecryptName(ended.Account, encryptedName)

@@ -4,7 +4,6 @@ import (
 	"database/sql"
 	"errors"
 
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
@@ -29,7 +28,7 @@ func (c Conn) LostSeats(isLost func(workspace, participant string) bool) (lost [
 func (c Conn) EndSeat(seat *peoplev1.Seat) (hadAccess bool, err error) {
 	where := []any{seat.Workspace, seat.Initiative, seat.Participant}
 	query := c.Query(`SELECT account, may FROM membership WHERE workspace = ? AND initiative = ? AND participant = ?`, where...)
-	members, err := sqlq.Values(query, func(row *sql.Rows, m *Membership) error {
+	members, err := query.Values(func(row *sql.Rows, m *Membership) error {
 		m.Workspace, m.Initiative, m.Exists = seat.Workspace, seat.Initiative, true
 		return row.Scan(&m.Account, &m.Grant)
 	})
@@ -58,7 +57,7 @@ func (c Conn) EndAccessToLostGroups(isLost func(workspace, initiative string) bo
 	var group struct{ workspace, initiative string }
 	query := c.Query(`SELECT workspace, initiative FROM membership UNION SELECT workspace, initiative FROM invitation
 		UNION SELECT workspace, initiative FROM token`)
-	groups, err := sqlq.Select(query, &group, &group.workspace, &group.initiative)
+	groups, err := query.Select(&group, &group.workspace, &group.initiative)
 	if err != nil {
 		return err
 	}
@@ -104,7 +103,7 @@ func (c Conn) DeleteLostOrganisations(isLost func(workspace, survey string, numb
 		number                int
 	}
 	query := c.Query(`SELECT id, workspace, questionnaire, CAST(substr(respondent, 2) AS INTEGER) FROM organisation`)
-	all, err := sqlq.Select(query, &row, &row.id, &row.workspace, &row.survey, &row.number)
+	all, err := query.Select(&row, &row.id, &row.workspace, &row.survey, &row.number)
 	if err != nil {
 		return err
 	}

@@ -146,7 +146,7 @@ func (c Conn) ActiveMemberships(account string) ([]*apiv1.Membership, error) {
 		LEFT JOIN right_term USING (account, workspace, initiative)
 		WHERE account = ? AND may > 0 ORDER BY workspace, initiative`, c.db.Ago(LimitedRightsFor), account)
 
-	return sqlq.Messages(query, func(row *sql.Rows, m *apiv1.Membership) error {
+	return query.Messages(func(row *sql.Rows, m *apiv1.Membership) error {
 		return row.Scan(&m.Workspace, &m.Initiative, &m.Participant, &m.Grant, &m.Second, &m.Unconfirmed,
 			sqlq.Time(&m.EndsAt), &m.SecretsWithheld, &m.SecondWithheld)
 	})
@@ -159,7 +159,7 @@ func (c Conn) FormerMemberships(account string) ([]*apiv1.Membership, error) {
 		FROM membership LEFT JOIN merged USING (workspace, initiative, participant)
 		WHERE account = ? AND may = 0 AND participant <> '' ORDER BY workspace, initiative`, account)
 
-	return sqlq.Messages(query, func(row *sql.Rows, m *apiv1.Membership) error {
+	return query.Messages(func(row *sql.Rows, m *apiv1.Membership) error {
 		return row.Scan(&m.Workspace, &m.Initiative, &m.Participant)
 	})
 }

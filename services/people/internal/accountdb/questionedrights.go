@@ -4,7 +4,6 @@ import (
 	"database/sql"
 	"errors"
 
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -79,7 +78,7 @@ func (tx *Tx) TakeRightsBack(giver, after string) (accounts []string, err error)
 		WHERE giver = ?1 AND mark > ?2 AND account <> ?1
 			AND `+HoldsGrant("?1", "given.workspace", "given.initiative", "max(coalesce(membership.may, 0), ?3)")+`
 		GROUP BY account, workspace, initiative`, giver, after, apiv1.Grant_GRANT_FACILITATE)
-	rights, err := sqlq.Values(query, func(row *sql.Rows, r *formerRight) error {
+	rights, err := query.Values(func(row *sql.Rows, r *formerRight) error {
 		return row.Scan(&r.account, &r.workspace, &r.initiative, &r.grant, &r.expiresAt, new(int64))
 	})
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 
 	"tavolo/pkg/bus/call/announce"
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/storage/sqlq"
 )
 
 // This file has the table request, in which people wait for a facilitator: members on a new device, and newcomers.
@@ -70,7 +69,7 @@ func (c Conn) DeleteOwnRequests(device, name, condition string, args ...any) (fo
 	}
 	query := c.Query(`SELECT request.id, name, shared FROM request JOIN device ON device.id = device
 		WHERE `+condition+` AND device = ?`, append(args, device)...)
-	rows, err := sqlq.Select(query, &row, &row.id, &row.encryptedName, &row.isShared)
+	rows, err := query.Select(&row, &row.id, &row.encryptedName, &row.isShared)
 	if err != nil {
 		return false, err
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"tavolo/pkg/privacy/erasurelist"
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -117,7 +116,7 @@ func withdrawalSchema() string {
 
 func (c Conn) listWithdrawals() error {
 	query := c.Query(`SELECT kind, ids, undone, may FROM unlisted ORDER BY rowid`)
-	entries, err := sqlq.Values(query, func(row *sql.Rows, entry *erasurelist.Entry) error {
+	entries, err := query.Values(func(row *sql.Rows, entry *erasurelist.Entry) error {
 		var ids []byte
 		if err := row.Scan(&entry.Kind, &ids, &entry.Undone, &entry.Grant); err != nil {
 			return err

@@ -157,7 +157,7 @@ func (d devices) list(ctx context.Context, req *peoplev1.DevicesRequest) (*apiv1
 		FROM device JOIN device_person ON device_person.device = device.id
 		LEFT JOIN returned ON returned.device = device.id AND returned.account = device_person.account
 		WHERE device_person.account = ? ORDER BY seen DESC, device.id DESC`, req.RequestingDevice(), req.Account)
-	personDevices, err := sqlq.Messages(query, func(row *sql.Rows, device *apiv1.Device) error {
+	personDevices, err := query.Messages(func(row *sql.Rows, device *apiv1.Device) error {
 		return row.Scan(&device.Id, &device.Here, &device.Kind, &device.Shared,
 			sqlq.Time(&device.Since), sqlq.Time(&device.SeenAt), &device.Returned)
 	})

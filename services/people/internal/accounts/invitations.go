@@ -298,7 +298,7 @@ func (h invitations) list(
 	query := h.db.Read(ctx).Query(`SELECT id, session, may, expires, used, uses, `+lastsUntilMeetingEnds+` FROM invitation
 		WHERE `+whereInvitedTo+` AND NOT revoked AND expires > ?3 AND (uses = 0 OR used < uses) ORDER BY id DESC`,
 		req.Workspace, req.Initiative, h.db.Now().Unix())
-	validInvitations, err := sqlq.Messages(query, func(row *sql.Rows, i *apiv1.Invitation) error {
+	validInvitations, err := query.Messages(func(row *sql.Rows, i *apiv1.Invitation) error {
 		return row.Scan(&i.Id, &i.Session, &i.Grant, sqlq.Time(&i.ExpiresAt), &i.Used, &i.Uses, &i.UntilMeetingEnds)
 	})
 

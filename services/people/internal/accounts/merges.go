@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -201,7 +200,7 @@ func (m merges) listNotices(conn accountdb.Conn, account, device string) ([]*api
 		WHERE merge_notice.id IS NOT NULL AND other.id IS NOT NULL AND NOT `+accountdb.IsDismissed("merge_notice.id")+`
 		ORDER BY 1, 2, 3`, account, device)
 
-	return sqlq.Messages(query, func(row *sql.Rows, seat *apiv1.MergedSeat) error {
+	return query.Messages(func(row *sql.Rows, seat *apiv1.MergedSeat) error {
 		var other, facilitator string
 		var otherName, facilitatorName []byte
 		err := row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant, &seat.First,

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -136,7 +135,7 @@ func (s enrolments) rename(ctx context.Context, req *peoplev1.RenameRequest) (*p
 		// "may" is the permission level, and "owed" is a change that is waiting to be written to the event log.
 		query := tx.Query(`SELECT account, workspace, initiative, participant, may, owed FROM membership
 			WHERE account = ? AND participant <> ''`, req.Account)
-		memberships, err := sqlq.Values(query, func(row *sql.Rows, m *accountdb.Membership) error {
+		memberships, err := query.Values(func(row *sql.Rows, m *accountdb.Membership) error {
 			return row.Scan(&m.Account, &m.Workspace, &m.Initiative, &m.Participant, &m.Grant, &m.Pending)
 		})
 		if err != nil {
@@ -229,7 +228,7 @@ func (s enrolments) listPendingChanges(conn accountdb.Conn, account string) ([]*
 	query := conn.Query(`SELECT owed FROM membership WHERE account = ? AND owed IS NOT NULL
 		ORDER BY workspace, initiative`, account)
 
-	return sqlq.Values(query, func(row *sql.Rows, pending **peoplev1.Owed) (err error) {
+	return query.Values(func(row *sql.Rows, pending **peoplev1.Owed) (err error) {
 		member := accountdb.Membership{Account: account}
 		if err := row.Scan(&member.Pending); err != nil {
 			return err

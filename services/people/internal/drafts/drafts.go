@@ -96,7 +96,7 @@ func (s Store) read(
 			WHERE account = ? ORDER BY saved DESC, id DESC`, req.Account)
 	}
 
-	return sqlq.Messages(query, func(row *sql.Rows, draft *peoplev1.QuestionnaireDraft) error {
+	return query.Messages(func(row *sql.Rows, draft *peoplev1.QuestionnaireDraft) error {
 		var encryptedTitle, encryptedForm []byte
 		err := row.Scan(&draft.Id, &encryptedTitle, &encryptedForm, sqlq.Time(&draft.SavedAt))
 		if err == nil {

@@ -19,7 +19,6 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/peoplecall"
-	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 )
@@ -94,7 +93,7 @@ const erasureColumns = `id, account, workspace, initiative, participant, why, du
 
 func readScheduledErasures(conn accountdb.Conn, where string, args ...any) ([]erasurePlan, error) {
 	query := conn.Query(`SELECT `+erasureColumns+`, asked FROM leaving WHERE `+where+` ORDER BY id`, args...)
-	return sqlq.Values(query, func(row *sql.Rows, p *erasurePlan) error {
+	return query.Values(func(row *sql.Rows, p *erasurePlan) error {
 		return row.Scan(&p.id, &p.account, &p.workspace, &p.initiative, &p.participant,
 			&p.encryptedReason, &p.due, &p.begun, &p.repeated, &p.askedAt)
 	})

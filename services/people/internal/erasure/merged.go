@@ -8,7 +8,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 )
@@ -49,7 +48,7 @@ func (p *person) addAccount(conn accountdb.Conn, account string, merges mergeCon
 
 	query := conn.Query(`SELECT workspace, initiative, participant FROM membership
 		WHERE account = ? AND participant <> '' ORDER BY workspace, initiative`, account)
-	seats, err := sqlq.Messages(query, func(row *sql.Rows, seat *peoplev1.Seat) error {
+	seats, err := query.Messages(func(row *sql.Rows, seat *peoplev1.Seat) error {
 		return row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant)
 	})
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/pkg/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 )
@@ -60,7 +59,7 @@ func (e *Eraser) erasuresOnlyInLog(
 ) (erasedOnlyInLog []*peoplev1.Seat, err error) {
 	query := e.db.Read(ctx).Query(`SELECT DISTINCT workspace, initiative FROM membership WHERE participant <> ''`)
 	type initiativeID struct{ workspace, initiative string }
-	initiatives, err := sqlq.Values(query, func(row *sql.Rows, id *initiativeID) error {
+	initiatives, err := query.Values(func(row *sql.Rows, id *initiativeID) error {
 		return row.Scan(&id.workspace, &id.initiative)
 	})
 	if err != nil {

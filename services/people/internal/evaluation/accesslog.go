@@ -88,7 +88,7 @@ func (l accessLog) listEvaluators(
 		FROM account LEFT JOIN membership ON account = id AND workspace = ?1 AND initiative = ''
 		WHERE NOT administers AND (may = ?2 OR EXISTS (SELECT 1 FROM opened WHERE workspace = ?1 AND opened.account = id))
 		ORDER BY id`, req.Workspace, apiv1.Grant_GRANT_READ)
-	evaluators, err := sqlq.Messages(query, func(row *sql.Rows, evaluator *peoplev1.Evaluator) error {
+	evaluators, err := query.Messages(func(row *sql.Rows, evaluator *peoplev1.Evaluator) error {
 		var account string
 		var encryptedName []byte
 		err := row.Scan(&account, &encryptedName, &evaluator.Reads)
@@ -115,7 +115,7 @@ func (l accessLog) openedPages(ctx context.Context, table, workspace, reader str
 	query := l.db.Read(ctx).Query(`SELECT workspace, day, initiative, kind, about FROM `+table+`
 		WHERE workspace = ? AND account = ? ORDER BY day DESC, initiative, kind, about LIMIT ?`,
 		workspace, reader, maxListedAccesses)
-	return sqlq.Messages(query, func(row *sql.Rows, page *peoplev1.Opened) error {
+	return query.Messages(func(row *sql.Rows, page *peoplev1.Opened) error {
 		return row.Scan(&page.Workspace, &page.Day, &page.Initiative, &page.Kind, &page.About)
 	})
 }
@@ -167,7 +167,7 @@ func (l accessLog) looked(
 		ORDER BY at DESC, initiative, kind, about LIMIT ?`, append(args, maxListedAccesses)...)
 
 	namesByAccount := map[string]string{}
-	return sqlq.Messages(query, func(row *sql.Rows, access *peoplev1.Looked) error {
+	return query.Messages(func(row *sql.Rows, access *peoplev1.Looked) error {
 		var account string
 		var encryptedName []byte // nil if the administrator's account was erased
 		openedPage := &peoplev1.Opened{Workspace: req.Workspace, Administers: true}

@@ -210,7 +210,7 @@ func (c classifications) read(
 
 	query := c.db.Read(ctx).Query(
 		`SELECT decision, role, reason, at FROM coded WHERE `+whereEvaluatorAndSample+` ORDER BY decision`, rowKey...)
-	evaluatorWork.Coded, err = sqlq.Messages(query, func(row *sql.Rows, classification *peoplev1.Coded) error {
+	evaluatorWork.Coded, err = query.Messages(func(row *sql.Rows, classification *peoplev1.Coded) error {
 		var encryptedReason []byte
 		err := row.Scan(&classification.Decision, &classification.Role, &encryptedReason, sqlq.Time(&classification.At))
 		if err == nil {
@@ -241,7 +241,7 @@ func (c classifications) list(ctx context.Context, req *peoplev1.CodingsRequest)
 			WHERE coded.account = coding.account AND coded.workspace = coding.workspace AND coded.sample = coding.sample)
 		FROM coding WHERE account = ? AND workspace = ? AND sample NOT LIKE ? ORDER BY created DESC, sample`,
 		req.Account, req.Workspace, themesPrefix+"%")
-	progressPerSample, err := sqlq.Messages(query, func(row *sql.Rows, progress *peoplev1.Coding) error {
+	progressPerSample, err := query.Messages(func(row *sql.Rows, progress *peoplev1.Coding) error {
 		return row.Scan(&progress.Sample, sqlq.Time(&progress.FinishedAt), sqlq.Time(&progress.BegunAt), &progress.Done)
 	})
 

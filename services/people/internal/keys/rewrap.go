@@ -64,7 +64,7 @@ func (s *Store) rewrapTextKeys(tx sqlq.Conn, epoch uint32) (rewrapped, lost int,
 		query := tx.Query(`SELECT rowid, key_id, workspace, subject, record, wrapped_dek FROM key
 			WHERE rowid > ? AND wrapped_dek IS NOT NULL AND kek_epoch <> ? AND length(key_id) = 16
 			ORDER BY rowid LIMIT ?`, lastRowID, epoch, maxRewrapBatch)
-		batch, err := sqlq.Values(query, func(row *sql.Rows, k *keyRow) error {
+		batch, err := query.Values(func(row *sql.Rows, k *keyRow) error {
 			return row.Scan(&k.rowID, &k.id, &k.owner.Workspace, &k.owner.Subject, &k.owner.Record, &k.wrapped)
 		})
 		if err != nil || len(batch) == 0 {

@@ -55,7 +55,7 @@ func readChannels(db *accountdb.DB, conn accountdb.Conn, where string, args ...a
 			asked AS confirmation_sent, confirmed > 0, primed AS backlog_skipped, told AS last_message_at, created
 		FROM way WHERE `+where+` ORDER BY account, id`, args...)
 
-	return sqlq.Values(query, func(row *sql.Rows, c *channel) error {
+	return query.Values(func(row *sql.Rows, c *channel) error {
 		var encryptedAddress []byte
 		err := row.Scan(&c.id, &c.account, &c.isBrowser, &encryptedAddress, &c.language,
 			&c.confirmationSent, &c.confirmed, &c.backlogSkipped, &c.lastMessageAt, sqlq.Time(&c.created))

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"time"
 
-	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/people/internal/accountdb"
 )
 
@@ -58,7 +57,7 @@ func readFacts(conn accountdb.Conn, channelID string) (map[string]fact, error) {
 		fact
 	}
 	query := conn.Query(`SELECT subject, status, at, detail FROM last_told WHERE way = ?`, channelID)
-	rows, err := sqlq.Values(query, func(rows *sql.Rows, r *row) error {
+	rows, err := query.Values(func(rows *sql.Rows, r *row) error {
 		var at int64
 		err := rows.Scan(&r.key, &r.status, &at, &r.detail)
 		r.when = time.Unix(at, 0)

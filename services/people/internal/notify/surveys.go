@@ -12,7 +12,6 @@ import (
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -68,7 +67,7 @@ func (s *SurveyMailer) readOrganisations(ctx context.Context, where string, args
 		SELECT id, workspace, questionnaire, respondent, address, code, language, sent, sent_at, wrong
 		FROM organisation WHERE `+where+` ORDER BY workspace, questionnaire, id`, args...)
 
-	return sqlq.Values(query, func(row *sql.Rows, o *organisation) error {
+	return query.Values(func(row *sql.Rows, o *organisation) error {
 		var encryptedAddress, encryptedCode []byte
 		err := row.Scan(&o.id, &o.workspace, &o.questionnaire, &o.respondent, &encryptedAddress, &encryptedCode,
 			&o.language, &o.sentCount, &o.sentAt, &o.addressUnknown)

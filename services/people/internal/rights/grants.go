@@ -35,7 +35,7 @@ func (g groupPermissions) list(ctx context.Context, req *apiv1.ListGrantsRequest
 		FROM account LEFT JOIN membership ON account = id AND workspace = ? AND initiative IN ('', ?)
 		WHERE administers OR workspace IS NOT NULL GROUP BY id ORDER BY id`,
 		apiv1.Grant_GRANT_ADMINISTER, apiv1.Grant_GRANT_READ, req.Workspace, req.Initiative)
-	people, err := sqlq.Messages(query, func(row *sql.Rows, person *apiv1.GrantLine) error {
+	people, err := query.Messages(func(row *sql.Rows, person *apiv1.GrantLine) error {
 		var encryptedName []byte
 		err := row.Scan(&person.Account, &encryptedName, &person.Participant, &person.Grant, &person.WholeWorkspace,
 			&person.HasDevice, sqlq.Time(&person.CardPrintedAt))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -50,7 +49,7 @@ func (r elevatedPermissions) leftBehind(ctx context.Context, workspace string) (
 		WHERE NOT `+accountdb.HoldsGrant("made.giver", "made.workspace", "made.initiative", "made.needed")+`
 		ORDER BY giver, made.id`, workspace, apiv1.Grant_GRANT_FACILITATE, apiv1.Grant_GRANT_ADMINISTER)
 
-	return sqlq.Messages(query, func(row *sql.Rows, left *apiv1.LeftAccess) error {
+	return query.Messages(func(row *sql.Rows, left *apiv1.LeftAccess) error {
 		var giver string
 		var encryptedName []byte
 		err := row.Scan(&left.Id, &giver, &encryptedName)

@@ -101,7 +101,7 @@ func (r elevatedPermissions) rightsOfPeople(ctx context.Context, workspace strin
 		LEFT JOIN right_term AS t ON t.account = id AND t.workspace = ?1 AND t.initiative = held.initiative
 		ORDER BY held.initiative, held.may DESC, id`,
 		workspace, apiv1.Grant_GRANT_ADMINISTER, apiv1.Grant_GRANT_FACILITATE)
-	return sqlq.Messages(query, func(row *sql.Rows, view *apiv1.RightView) error {
+	return query.Messages(func(row *sql.Rows, view *apiv1.RightView) error {
 		var encryptedName []byte
 		err := row.Scan(&view.Account, &encryptedName, &view.Initiative, &view.Grant, &view.Everywhere,
 			sqlq.Time(&view.EndsAt), &view.UsedOn)

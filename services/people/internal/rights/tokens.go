@@ -127,7 +127,7 @@ func (t apiTokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequ
 func (t apiTokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.ListTokensResponse, error) {
 	query := t.db.Read(ctx).Query(`SELECT id, name, may, workspace, initiative, created, expires, used, withdrawn
 		FROM token WHERE workspace = ? ORDER BY id DESC`, req.Workspace)
-	views, err := sqlq.Messages(query, func(row *sql.Rows, token *apiv1.TokenView) error {
+	views, err := query.Messages(func(row *sql.Rows, token *apiv1.TokenView) error {
 		var encryptedName []byte
 		err := row.Scan(&token.Id, &encryptedName, &token.Right, &token.Workspace, &token.Initiative,
 			sqlq.Time(&token.CreatedAt), sqlq.Time(&token.ExpiresAt), sqlq.Time(&token.UsedAt), sqlq.Time(&token.WithdrawnAt))
@@ -147,7 +147,7 @@ func (t apiTokens) facilitators(ctx context.Context, workspace string) ([]*apiv1
 		WHERE workspace = ? AND may = ? AND withdrawn = 0 AND expires > ? ORDER BY id`,
 		workspace, apiv1.TokenRight_TOKEN_RIGHT_FACILITATE, t.db.Now().Unix())
 
-	return sqlq.Messages(query, func(row *sql.Rows, right *apiv1.RightView) error {
+	return query.Messages(func(row *sql.Rows, right *apiv1.RightView) error {
 		var encryptedName []byte
 		err := row.Scan(&right.Account, &encryptedName, &right.Initiative)
 		right.Name, right.Grant = t.db.DecryptTokenName(right.Account, encryptedName)+programMark, apiv1.Grant_GRANT_FACILITATE

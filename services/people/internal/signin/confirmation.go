@@ -94,7 +94,7 @@ func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest
 		FROM request LEFT JOIN invitation ON invitation.id = invitation
 		WHERE request.workspace = ? AND request.initiative = ? AND NOT refused ORDER BY created, request.id`,
 		req.Workspace, req.Initiative)
-	requests, err := sqlq.Messages(query, func(row *sql.Rows, request *peoplev1.Return) (err error) {
+	requests, err := query.Messages(func(row *sql.Rows, request *peoplev1.Return) (err error) {
 		var encryptedName []byte
 		err = row.Scan(&request.Id, &encryptedName, sqlq.Time(&request.At), &request.NewcomerId, &request.Grant, &request.Account)
 		if err != nil {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -65,7 +64,7 @@ func (r Recovery) expelIntruder(ctx context.Context, req *peoplev1.SignOutReques
 
 // endUsedSecrets spares a passkey. Otherwise the thief of an old phone could end it, and then create the first one.
 func (i intrusion) endUsedSecrets() error {
-	methods, err := sqlq.Column[apiv1.Returned](i.tx.Query(`SELECT how FROM `+suspects, i.account, i.asker, i.since))
+	methods, err := i.tx.Query(`SELECT how FROM `+suspects, i.account, i.asker, i.since).Column[apiv1.Returned]()
 	if err != nil {
 		return err
 	}
@@ -150,7 +149,7 @@ func (i intrusion) endAdmissionsBy(giver string) error {
 			AND NOT EXISTS (SELECT 1 FROM admitted AS other JOIN admission AS earlier ON earlier.id = other.admission
 				WHERE other.account = admitted.account AND other.holder = admitted.holder AND earlier.created < ?2)
 		ORDER BY holder = ?5`, giver, i.since, i.account, apiv1.Grant_GRANT_FACILITATE, string(accountdb.HolderCard))
-	all, err := sqlq.Select(query, &held, &held.account, &held.holder)
+	all, err := query.Select(&held, &held.account, &held.holder)
 	if err != nil {
 		return err
 	}
@@ -193,7 +192,7 @@ func (i intrusion) reopenMerges() error {
 			WHERE account = ?1 AND own.workspace = merged.workspace AND own.initiative = merged.initiative
 				AND coalesce(own_merge.first, own.participant) = merged.first)
 		RETURNING workspace, initiative, participant`, i.account, i.since, i.now)
-	merges, err := sqlq.Select(query, &merge, &merge.workspace, &merge.initiative, &merge.participant)
+	merges, err := query.Select(&merge, &merge.workspace, &merge.initiative, &merge.participant)
 	if err != nil {
 		return err
 	}

@@ -76,7 +76,7 @@ func readPasskeyOwner(conn accountdb.Conn, account string) (owner passkeyOwner, 
 	}
 
 	query := conn.Query(`SELECT credential FROM passkey WHERE account = ? ORDER BY created`, account)
-	owner.passkeys, err = sqlq.Values(query, func(row *sql.Rows, credential *webauthn.Credential) error {
+	owner.passkeys, err = query.Values(func(row *sql.Rows, credential *webauthn.Credential) error {
 		var credentialJSON []byte
 		if err := row.Scan(&credentialJSON); err != nil {
 			return err
@@ -359,7 +359,7 @@ func (p passkeys) logAndRefuse(err error) error {
 func (p passkeys) list(ctx context.Context, req *peoplev1.PasskeysRequest) (*apiv1.ListPasskeysResponse, error) {
 	query := p.db.Read(ctx).Query(
 		`SELECT id, kind, created, used FROM passkey WHERE account = ? ORDER BY created, id`, req.Account)
-	views, err := sqlq.Messages(query, func(row *sql.Rows, view *apiv1.PasskeyView) error {
+	views, err := query.Messages(func(row *sql.Rows, view *apiv1.PasskeyView) error {
 		var id []byte
 		err := row.Scan(&id, &view.Kind, sqlq.Time(&view.CreatedAt), sqlq.Time(&view.UsedAt))
 		view.Id = base64.RawURLEncoding.EncodeToString(id)

@@ -18,7 +18,7 @@ import (
 func devicesToApprove(conn accountdb.Conn, account, asker string) ([]*apiv1.Device, error) {
 	query := conn.Query(`SELECT device, kind, shared, min(created), how FROM question
 		WHERE account = ? AND asker = ? GROUP BY device ORDER BY min(created), device`, account, asker)
-	devices, err := sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
+	devices, err := query.Messages(func(row *sql.Rows, d *apiv1.Device) error {
 		return row.Scan(&d.Id, &d.Kind, &d.Shared, sqlq.Time(&d.Since), &d.Returned)
 	})
 	if err != nil {

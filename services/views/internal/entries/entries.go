@@ -172,7 +172,7 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 		(SELECT max(record.seq) FROM record WHERE record.aggregate = decision), private
 		FROM entry JOIN aggregate ON aggregate.id = decision WHERE `+condition, queryArgs...)
 	var r entryRow
-	rows, err := sqlq.Select(query, &r, &r.seq, &r.releasedSeq, &r.releasedAt, &r.firstSeq, &r.kind, &r.decisionRowID,
+	rows, err := query.Select(&r, &r.seq, &r.releasedSeq, &r.releasedAt, &r.firstSeq, &r.kind, &r.decisionRowID,
 		&r.decisionID, &r.decisionSeq, &r.isPrivate)
 
 	// Return the entries in the order of requestedSeqs. With a cursor that list is empty, so the SQL order remains.

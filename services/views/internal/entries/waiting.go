@@ -18,7 +18,7 @@ func listWaitingVotes(ctx context.Context, ws *store.Workspace) (*feedv1.FeedEnt
 		int(feedv1.EntryKind_ENTRY_KIND_RECORDED), int(feedv1.EntryKind_ENTRY_KIND_CORRECTED),
 		int(feedv1.EntryKind_ENTRY_KIND_STRUCK))
 	var row entryRow
-	rows, err := sqlq.Select(query, &row, &row.seq, &row.decisionID)
+	rows, err := query.Select(&row, &row.seq, &row.decisionID)
 	if err != nil {
 		return nil, err
 	}

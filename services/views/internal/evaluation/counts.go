@@ -165,7 +165,7 @@ func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) 
 	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]role.Tally, error) {
 		statement := sqlq.On(ctx, c.ws.DB).Query(query, args...)
 		var row role.Tally
-		return sqlq.Select(statement, &row, &row.Role, &row.Reason, &row.N)
+		return statement.Select(&row, &row.Role, &row.Reason, &row.N)
 	})
 }
 

@@ -64,7 +64,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	query := sqlq.On(ctx, d.DB).Query(`SELECT initiative, seq, last_at FROM pulse
 		WHERE ` + isOfGroup + ` ORDER BY initiative`)
 	var row initiativeProgress
-	progressRows, err := sqlq.Select(query, &row, &row.initiativeID, &row.seq, &row.lastEventAt)
+	progressRows, err := query.Select(&row, &row.initiativeID, &row.seq, &row.lastEventAt)
 	if err != nil {
 		return nil, err
 	}

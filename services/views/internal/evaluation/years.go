@@ -47,7 +47,7 @@ func (s *selection) yearsWithDecisions(ctx context.Context, d department) (years
 	query := sqlq.On(ctx, d.DB).Query(`SELECT DISTINCT month / 12 FROM tally
 		WHERE who = ? AND initiative = ? AND month <= ?`,
 		s.stakeholders, s.Initiative, tables.MonthNumber(s.asOf.UnixMilli()))
-	return sqlq.Column[uint32](query)
+	return query.Column[uint32]()
 }
 
 // yearSpan is some whole Italian years. A zero end is open.

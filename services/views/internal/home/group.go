@@ -110,7 +110,7 @@ func (p *groupPage) load(ctx context.Context) (err error) {
 	statement := sqlq.On(ctx, p.ws.DB).Query(`SELECT kind, key
 		FROM home JOIN aggregate ON aggregate.id = home.aggregate
 		WHERE initiative = ? AND until > ? ORDER BY +home.aggregate`, p.initiative, p.now.UnixMilli())
-	keys, err := sqlq.Select(statement, &key, &key.Kind, &key.ID)
+	keys, err := statement.Select(&key, &key.Kind, &key.ID)
 	if err != nil {
 		return err
 	}

@@ -129,7 +129,7 @@ func loadRows(
 		aggregateID string
 		unixMilli   int64
 	}
-	scanned, err := sqlq.Select(query, &buf,
+	scanned, err := query.Select(&buf,
 		&buf.rowID, &buf.aggregateID, &buf.unixMilli, &buf.state, &buf.fileCount)
 	if err != nil {
 		return nil, err

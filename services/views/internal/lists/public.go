@@ -113,7 +113,7 @@ func (r decisionLister) latestPublic(
 	statement := sqlq.On(ctx, ws.DB).Query(`SELECT aggregate, key, at, `+rank+` FROM listed
 		WHERE aggregate IN (SELECT aggregate`+from+order+` LIMIT ?)`+order, append(selection.args, limit)...)
 	row := publicRow{ws: ws}
-	rows, err = sqlq.Select(statement, &row, &row.rowID, &row.id, &row.at, &row.rank)
+	rows, err = statement.Select(&row, &row.rowID, &row.id, &row.at, &row.rank)
 	return rows, total, err
 }
 

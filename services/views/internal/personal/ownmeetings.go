@@ -73,7 +73,7 @@ func sessionsSpokenIn(ctx context.Context, ws *store.Workspace, participant, ini
 		string(tables.ItemToSpeaker), from, to)
 
 	var target string
-	ids, err := sqlq.Select(statement, &target, &target)
+	ids, err := statement.Select(&target, &target)
 	participantPrefix := tables.SpeakerSessionKey(participant, "")
 	for i := range ids {
 		ids[i] = strings.TrimPrefix(ids[i], participantPrefix)

@@ -225,7 +225,7 @@ func isInEntries(ctx context.Context, ws *store.Workspace, id string, matches fu
 
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq FROM entry JOIN aggregate ON aggregate.id = decision
 		WHERE aggregate.kind = ? AND key = ? AND released > 0`, aggregate.Decision, id)
-	released, err := sqlq.Column[int64](query)
+	released, err := query.Column[int64]()
 	if err != nil {
 		return false, err
 	}

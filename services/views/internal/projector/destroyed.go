@@ -66,8 +66,9 @@ func (b *batch) writeErased(tx sqlq.Conn, keyIDs [][]byte) error {
 			return err
 		}
 
-		earlier, err := sqlq.Column[[]byte](tx.Query(`UPDATE destroyed SET correction = NULL
-			WHERE correction = coalesce((SELECT correction FROM successor WHERE key_id = ?1), ?1) RETURNING key_id`, keyID))
+		query := tx.Query(`UPDATE destroyed SET correction = NULL
+			WHERE correction = coalesce((SELECT correction FROM successor WHERE key_id = ?1), ?1) RETURNING key_id`, keyID)
+		earlier, err := query.Column[[]byte]()
 		if err != nil {
 			return err
 		}
@@ -126,7 +127,7 @@ func AllToDestroy(ctx context.Context, db *sql.DB) (all *peoplev1.DestroyRequest
 	}
 
 	query := conn.Query(`SELECT kind, ids, undone, seq, recorded_at FROM withdrawal`)
-	all.Withdrawals, err = sqlq.Messages(query, func(row *sql.Rows, w *peoplev1.Withdrawal) error {
+	all.Withdrawals, err = query.Messages(func(row *sql.Rows, w *peoplev1.Withdrawal) error {
 		var ids []byte
 		if err := row.Scan(&w.Kind, &ids, &w.Undone, &w.Sequence, &w.RecordedAt); err != nil {
 			return err

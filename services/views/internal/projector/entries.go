@@ -261,7 +261,7 @@ func (b *batch) publishInitiativeEntries(
 
 	query := sqlq.On(ctx, b.tx).Query(
 		`SELECT DISTINCT decision FROM entry WHERE initiative = ?`, initiativeRowID)
-	decisionRowIDs, err := sqlq.Column[int64](query)
+	decisionRowIDs, err := query.Column[int64]()
 	if err != nil {
 		return err
 	}
@@ -275,7 +275,7 @@ func (b *batch) publishWaitingEntries(
 	query := sqlq.On(ctx, b.tx).Query(`UPDATE entry SET waits = 0 WHERE waits AND decision IN (
 		SELECT id FROM aggregate WHERE kind = 'decision' AND key > ?1 || ':' AND key < ?1 || ';') RETURNING decision`,
 		meeting.ID)
-	decisionRowIDs, err := sqlq.Column[int64](query)
+	decisionRowIDs, err := query.Column[int64]()
 	if err != nil {
 		return err
 	}
@@ -289,7 +289,7 @@ func (b *batch) publishHeldEntries(
 ) error {
 	query := sqlq.On(ctx, b.tx).Query(`UPDATE entry SET held = 0 WHERE held = ? AND held > 0 RETURNING decision`,
 		meetingRowID)
-	reported, err := sqlq.Column[int64](query)
+	reported, err := query.Column[int64]()
 	if decisionRowIDs = append(decisionRowIDs, reported...); err != nil || len(decisionRowIDs) == 0 {
 		return err
 	}
@@ -350,7 +350,7 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by 
 		decisionRowID)
 	var row entryRow
 	key := aggregate.Key{Kind: aggregate.Decision}
-	rows, err := sqlq.Select(query, &row, &row.seq, &row.about, &row.kind, &row.isClosed, &row.waits, &row.acts,
+	rows, err := query.Select(&row, &row.seq, &row.about, &row.kind, &row.isClosed, &row.waits, &row.acts,
 		&row.isSent, &row.changesSending, &key.ID)
 	if err != nil || len(rows) == 0 {
 		return err

@@ -50,7 +50,7 @@ func (b *batch) writeFormerName(tx sqlq.Conn, group *aggregate.Aggregate, seq ui
 func FormerNamesAfter(ctx context.Context, db sqlq.Querier, seq uint64) ([]FormerName, error) {
 	query := sqlq.On(ctx, db).Query(
 		`SELECT seq, initiative, participant, name FROM former_name WHERE seq > ? ORDER BY seq`, int64(seq))
-	return sqlq.Values(query, func(row *sql.Rows, former *FormerName) error {
+	return query.Values(func(row *sql.Rows, former *FormerName) error {
 		var encoded []byte
 		if err := row.Scan(&former.Seq, &former.Initiative, &former.Participant, &encoded); err != nil {
 			return err

@@ -107,7 +107,7 @@ func checkLedger(t *rapid.T, db *sqlite.DB) int {
 
 	ledger := sqlq.On(t.Context(), db.Read()).Query(`SELECT concat_ws(' ', decision, closed_at, initiative, kind, who, role, reason)
 		FROM ledger ORDER BY 1`)
-	got, err := sqlq.Select(ledger, &row, &row)
+	got, err := ledger.Select(&row, &row)
 	must(t, err)
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Fatalf("ledger (-want +got):\n%s", diff)

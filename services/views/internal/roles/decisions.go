@@ -142,7 +142,7 @@ func selectDecisionRows(
 		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate`+joinClassification+
 		where.String()+` ORDER BY d.closed_at, d.first_seq LIMIT ?`, append(where.Args, page.rowsLeft)...)
 	var r decisionRow
-	return sqlq.Select(query, &r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
+	return query.Select(&r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
 		&r.sessionKind, &r.closedAt, &r.firstSeq, &r.lastEventAt, &r.overdueAt,
 		&r.listEntry.Question, &r.listEntry.QuestionCommit, &r.listEntry.Titles, &r.listEntry.Summary, &r.encodedRoles,
 		&r.heldLive, &r.classification.Scope, &r.classification.Area, &r.classification.Stage,

@@ -64,7 +64,7 @@ func (g *groupIndex) update(ctx context.Context, ws *store.Workspace, initiative
 	statement := sqlq.On(ctx, ws.DB).Query(
 		`SELECT aggregate, at, seq, kind, key FROM listed WHERE initiative = ? AND seq > ? AND kind <> ? ORDER BY seq`,
 		initiativeID, g.lastSeq, string(aggregate.Questionnaire))
-	rows, err := sqlq.Select(statement, &row,
+	rows, err := statement.Select(&row,
 		&row.id, &row.dateMillis, &row.seq, &row.key.Kind, &row.key.ID)
 	if err != nil || len(rows) == 0 {
 		return err

@@ -73,7 +73,7 @@ func (x *Index) startSearch(
 	} else if s.group.Public {
 		s.reach = alsoPublic
 		privatePast := sqlq.On(ctx, ws.DB).Query(store.PrivatePast + ` ORDER BY decision`)
-		if s.privatePast, err = sqlq.Column[int64](privatePast); err != nil {
+		if s.privatePast, err = privatePast.Column[int64](); err != nil {
 			return nil, err
 		}
 	}

@@ -17,7 +17,7 @@ import (
 type erasedKeys struct{ ids sync.Map }
 
 func (e *erasedKeys) load(ctx context.Context, db *sql.DB) error {
-	ids, err := sqlq.Column[[]byte](sqlq.On(ctx, db).Query(`SELECT key_id FROM erased`))
+	ids, err := sqlq.On(ctx, db).Query(`SELECT key_id FROM erased`).Column[[]byte]()
 	e.add(ids)
 	return err
 }

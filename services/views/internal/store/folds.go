@@ -141,7 +141,7 @@ func (w *Workspace) findRows(ctx context.Context, condition string, args []any) 
 		query := `SELECT id, kind, key, ` + lastSeqSQL + ` FROM aggregate WHERE ` + condition + ` ORDER BY id`
 		var row aggregateRow
 		statement := sqlq.On(ctx, w.DB).Query(query, args...)
-		rows, err = sqlq.Select(statement, &row, &row.id, &row.key.Kind, &row.key.ID, &row.lastSeq)
+		rows, err = statement.Select(&row, &row.id, &row.key.Kind, &row.key.ID, &row.lastSeq)
 		return rows, len(rows) <= maxCachedRows, err
 	})
 }
