@@ -87,13 +87,24 @@ func readPasskeyOwner(conn accountdb.Conn, account string) (owner passkeyOwner, 
 	return owner, err
 }
 
-// relyingParty rejects an origin with an IP address, because browsers offer no passkeys there.
+// responsePolicy accepts the authenticators that do not sort their CBOR keys, because such devices are in use.
+var responsePolicy = protocol.ResponsePolicy{AllowNonCanonicalKeyOrder: true}
+
+// relyingParty rejects an origin at which browsers offer no passkeys: an IP address, or plain HTTP except on localhost.
 func relyingParty(origin string) (*webauthn.WebAuthn, error) {
+	errNotHere := decider.Refuse("account/no-passkeys-here")
 	u, err := url.Parse(origin)
 	if err != nil || u.Hostname() == "" || net.ParseIP(u.Hostname()) != nil {
-		return nil, decider.Refuse("account/no-passkeys-here")
+		return nil, errNotHere
 	}
-	return webauthn.New(&webauthn.Config{RPID: u.Hostname(), RPDisplayName: "Tavolo", RPOrigins: []string{origin}})
+
+	party, err := webauthn.New(&webauthn.Config{
+		RPID: u.Hostname(), RPDisplayName: "Tavolo", RPOrigins: []string{origin}, Response: responsePolicy,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errNotHere, err)
+	}
+	return party, nil
 }
 
 // begin creates and stores a WebAuthn challenge, with which the browser will create or use a passkey.
@@ -152,8 +163,7 @@ func (p passkeys) newChallenge(
 		requirements := webauthn.WithAuthenticatorSelection(protocol.AuthenticatorSelection{
 			ResidentKey: protocol.ResidentKeyRequirementRequired, UserVerification: protocol.VerificationRequired,
 		})
-		excludeExisting := webauthn.WithExclusions(webauthn.Credentials(owner.passkeys).CredentialDescriptors())
-		return party.BeginRegistration(owner, requirements, excludeExisting)
+		return party.BeginRegistration(owner, requirements)
 	case apiv1.PasskeyUse_PASSKEY_USE_CONFIRM:
 		if len(owner.passkeys) == 0 {
 			return nil, nil, decider.Refuse("account/passkey-missing")
@@ -288,7 +298,8 @@ func (p passkeys) create(tx *accountdb.Tx, challenge answeredChallenge, req *peo
 		}
 	}
 
-	registration, err := protocol.ParseCredentialCreationResponseBytes(challenge.response)
+	registration, err := protocol.ParseCredentialCreationResponseBytes(
+		challenge.response, protocol.WithResponsePolicy(responsePolicy))
 	if err != nil {
 		return p.logAndRefuse(err)
 	}
@@ -307,7 +318,8 @@ func (p passkeys) create(tx *accountdb.Tx, challenge answeredChallenge, req *peo
 }
 
 func (p passkeys) verify(tx *accountdb.Tx, challenge answeredChallenge) (account string, err error) {
-	assertion, err := protocol.ParseCredentialRequestResponseBytes(challenge.response)
+	assertion, err := protocol.ParseCredentialRequestResponseBytes(
+		challenge.response, protocol.WithResponsePolicy(responsePolicy))
 	if err != nil {
 		return "", p.logAndRefuse(err)
 	}

@@ -1,8 +1,6 @@
 package signin_test
 
 import (
-	"crypto/ecdsa"
-	"crypto/x509"
 	"errors"
 	"testing"
 	"time"
@@ -34,22 +32,8 @@ type keyHolder struct {
 	key           virtualwebauthn.Credential
 }
 
-// newCredential returns a key whose coordinates begin with no zero byte. The virtual authenticator drops such a byte,
-// unlike real ones, and the server would rightly refuse 1 key in 128.
-func newCredential(s *Server) virtualwebauthn.Credential {
-	for {
-		credential := virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2)
-		private := OK(x509.ParsePKCS8PrivateKey(credential.Key.Data))(s.T).(*ecdsa.PrivateKey)
-
-		point := OK(private.PublicKey.Bytes())(s.T) // one byte for the format, then x and y of 32 bytes each
-		if x, y := point[1:33], point[33:]; x[0] != 0 && y[0] != 0 {
-			return credential
-		}
-	}
-}
-
 func newKeyHolder(s *Server, token string) keyHolder {
-	key := newCredential(s)
+	key := virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2)
 	h := keyHolder{s, s.Identify(token), virtualwebauthn.NewAuthenticator(), key}
 	h.authenticator.Options.UserHandle = []byte(h.person.Account)
 	h.authenticator.AddCredential(key)
@@ -147,6 +131,7 @@ func TestAPasskeyIsValidForItsPageAndPersonOnly(t *testing.T) {
 	NoError(t, errors.Join(giulia.use(toCreate), elena.use(toCreate)))
 
 	WantCode(t, ErrorOf(giulia.sign(toConfirm, "http://192.168.1.20:8420")), "account/no-passkeys-here")
+	WantCode(t, ErrorOf(giulia.sign(toConfirm, "http://tavolo.example.it")), "account/no-passkeys-here")
 	WantCode(t, giulia.send(OK(giulia.sign(toConfirm, "https://elsewhere.example.it"))(t)), "account/wrong-passkey")
 	WantCode(t, elena.send(OK(giulia.sign(toConfirm, origin))(t)), "account/wrong-passkey")
 
@@ -169,7 +154,7 @@ func TestAPasskeyMayChangeItsBackupEligibility(t *testing.T) {
 		secondPhone.person = &peoplev1.IdentifyResponse{}
 
 		forged := secondPhone
-		forged.key.Key = newCredential(s).Key
+		forged.key.Key = virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2).Key
 		WantCode(t, forged.use(toSignIn), "account/wrong-passkey")
 
 		contradictory := secondPhone // backed up, although it cannot be
