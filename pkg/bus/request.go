@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nuid"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/bus/call"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/storage/failedwrites"
 )
@@ -115,20 +116,6 @@ func Member(ctx context.Context) (participant string, ok bool) {
 	return strings.CutPrefix(value, memberPrefix)
 }
 
-type audienceKey struct{}
-
-// WithAudience returns a context whose requests carry the place of their reader. Only package pkg/privacy/audience reads
-// and writes the value.
-func WithAudience(ctx context.Context, place string) context.Context {
-	return context.WithValue(ctx, audienceKey{}, place)
-}
-
-// Audience returns the place that WithAudience or a received request put into ctx, or "".
-func Audience(ctx context.Context) string {
-	place, _ := ctx.Value(audienceKey{}).(string)
-	return place
-}
-
 type caughtUpKey struct{}
 
 // WithCaughtUp returns a context whose queries about one workspace see every command that has got its receipt.
@@ -175,7 +162,7 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	if participant, ok := Member(ctx); ok {
 		msg.Header.Set(headerMember, memberPrefix+participant)
 	}
-	if place := Audience(ctx); place != "" {
+	if place := call.Audience(ctx); place != "" {
 		msg.Header.Set(headerAudience, place)
 	}
 	if CaughtUp(ctx) {

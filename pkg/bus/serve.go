@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
+	"tavolo/pkg/bus/call"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/ops/inflight"
 	"tavolo/pkg/storage/failedwrites"
@@ -175,8 +176,6 @@ func (c requestContext) Value(key any) any {
 		return c.knownSequence
 	case memberKey:
 		return c.member
-	case audienceKey:
-		return c.audience
 	case caughtUpKey:
 		return c.caughtUp
 	}
@@ -197,7 +196,7 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (res
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
 	}
 
-	ctx := requestContext{timeoutCtx, meta}
+	ctx := call.WithAudience(requestContext{timeoutCtx, meta}, meta.audience)
 	defer func() {
 		if panicValue := recover(); panicValue != nil {
 			// The panic's text may quote the request, so the log contains only its type and the stack.

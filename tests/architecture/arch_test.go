@@ -269,6 +269,25 @@ func TestImportsFollowTable(t *testing.T) {
 	}
 }
 
+// The rules are tested in milliseconds, and a test program that links a server or a database takes seconds to build.
+func TestDomainTestsImportNeitherNATSNorSQLite(t *testing.T) {
+	t.Parallel()
+
+	cmd := exec.Command("go", "list", "-test", "-f", `{{.ImportPath}} {{join .Deps " "}}`, "./pkg/domain/...")
+	cmd.Dir = root
+	out, err := cmd.Output()
+	if err != nil || !strings.Contains(string(out), "tavolo/pkg/domain/role.test ") {
+		t.Fatalf("go list named no test program of the domain, and returned the error %v", err)
+	}
+
+	library := regexp.MustCompile(`github\.com/(nats-io|mattn/go-sqlite3)\S*`)
+	for line := range strings.Lines(string(out)) {
+		if name, dependencies, _ := strings.Cut(line, " "); library.MatchString(dependencies) {
+			t.Errorf("%s reaches %s", name, library.FindString(dependencies))
+		}
+	}
+}
+
 func TestImportRulesDetectViolations(t *testing.T) {
 	for name, p := range map[string]pkg{
 		"the domain imports storage": {

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/bus"
+	"tavolo/pkg/bus/call"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -64,7 +64,7 @@ const marksSuffix = "+marks"
 // From returns the audience of a context. On the bus it is the place and the groups, separated by spaces. The place has
 // marksSuffix after WithErasureMarks.
 func From(ctx context.Context) Audience {
-	words := strings.Fields(bus.Audience(ctx))
+	words := strings.Fields(call.Audience(ctx))
 	if len(words) == 0 {
 		return Audience{}
 	}
@@ -78,7 +78,7 @@ func (a Audience) into(ctx context.Context) context.Context {
 	if a.wantsMarks {
 		place += marksSuffix
 	}
-	return bus.WithAudience(ctx, place+" "+strings.Join(a.groups, " "))
+	return call.WithAudience(ctx, place+" "+strings.Join(a.groups, " "))
 }
 
 // WithErasureMarks returns a context for what people read: pages and minutes. In the API, a text that went with its
@@ -125,7 +125,7 @@ func ForMinutes(ctx context.Context) context.Context { return In(ctx, Minutes) }
 func ForOutsiders(ctx context.Context) context.Context { return Audience{place: Outside}.into(ctx) }
 
 // ForCaller returns a context without a place, in which the API gives its caller her own.
-func ForCaller(ctx context.Context) context.Context { return bus.WithAudience(ctx, "") }
+func ForCaller(ctx context.Context) context.Context { return call.WithAudience(ctx, "") }
 
 // ForReport is ForOutsiders if the period of a request asks for that. The reader keeps her totals, unless it also asks
 // for the evaluators' figures.
