@@ -6,10 +6,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/hashicorp/golang-lru/v2/simplelru"
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus/call/query"
+	"tavolo/pkg/storage/lrucache"
 )
 
 // This file stops a query whose caller has gone. Other requests run until their timeout, because they change something.
@@ -30,11 +30,11 @@ type cancellations struct {
 	mu      sync.Mutex
 	running map[string]context.CancelFunc
 	// early has the ids of cancelled queries that were not running, because they may still wait for their turn.
-	early *simplelru.LRU[string, struct{}]
+	early lrucache.Cache[string, struct{}]
 }
 
 func newCancellations() *cancellations {
-	early, _ := simplelru.NewLRU[string, struct{}](maxPendingMessages, nil) // fails only for a size below 1
+	early := lrucache.New[string, struct{}](maxPendingMessages)
 	return &cancellations{running: map[string]context.CancelFunc{}, early: early}
 }
 

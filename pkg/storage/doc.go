@@ -1,3 +1,3 @@
-// Package storage groups what keeps files and databases whole: SQLite, atomic writes, locks, shredding, and the watch
-// on failed writes. Code belongs here if it knows nothing of what is stored.
+// Package storage groups what keeps files and databases whole: SQLite, atomic writes, locks, shredding, the watch on
+// failed writes, and caches in memory. Code belongs here if it knows nothing of what is stored.
 package storage

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -20,6 +19,7 @@ import (
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/formats/feed"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -57,9 +57,9 @@ type entryIndex struct {
 	entryIDHost func(context.Context) (string, error)
 	// wake is signalled when a workspace has to be polled.
 	wake       chan struct{}
-	entryCache *lru.Cache[uint64, cachedEntry] // by number
+	entryCache lrucache.Cache[uint64, cachedEntry] // by number
 	// pageCache is keyed by scope, cursor and limit. It never gets stale, because numbered entries keep their numbers.
-	pageCache *lru.Cache[string, refPage]
+	pageCache lrucache.Cache[string, refPage]
 
 	mu                sync.Mutex
 	changedWorkspaces map[string]bool
@@ -82,8 +82,8 @@ type refPage struct {
 func newEntryIndex(
 	store *store, nc *nats.Conn, clock func() time.Time, entryIDHost func(context.Context) (string, error),
 ) *entryIndex {
-	entryCache, _ := lru.New[uint64, cachedEntry](entryCacheSize) // only a size below 1 is an error
-	pageCache, _ := lru.New[string, refPage](pageCacheSize)
+	entryCache := lrucache.New[uint64, cachedEntry](entryCacheSize)
+	pageCache := lrucache.New[string, refPage](pageCacheSize)
 	return &entryIndex{
 		store: store, nc: nc, clock: clock, entryIDHost: entryIDHost, wake: make(chan struct{}, 1), entryCache: entryCache,
 		pageCache: pageCache, changedWorkspaces: map[string]bool{}, allChanged: true,

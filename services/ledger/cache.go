@@ -3,10 +3,9 @@ package ledger
 import (
 	"sync"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/storage/lrucache"
 )
 
 // maxCachedAggregates is the maximum number of aggregates in the aggregateCache. A small decision takes about 4 KB, and
@@ -16,16 +15,12 @@ const maxCachedAggregates = 2048
 // aggregateCache is an LRU cache of aggregates, each with its commits applied. A cached aggregate
 // is only ever replaced, never modified, so readers need no lock.
 type aggregateCache struct {
-	entries *lru.Cache[aggregateRef, *aggregate.Aggregate]
+	entries lrucache.Cache[aggregateRef, *aggregate.Aggregate]
 	putting sync.Mutex
 }
 
 func newAggregateCache() *aggregateCache {
-	c, err := lru.New[aggregateRef, *aggregate.Aggregate](maxCachedAggregates)
-	if err != nil {
-		panic(err) // only for a size that is not positive
-	}
-	return &aggregateCache{entries: c}
+	return &aggregateCache{entries: lrucache.New[aggregateRef, *aggregate.Aggregate](maxCachedAggregates)}
 }
 
 func (c *aggregateCache) get(workspace string, key aggregate.Key) *aggregate.Aggregate {

@@ -174,6 +174,7 @@ var libraryUsers = []struct {
 	},
 	{"github.com/minio/highwayhash", []string{"tavolo/pkg/storage/natsfiles"}, "the checksum that the server keeps of a stream"},
 	{"golang.org/x/mod/sumdb", []string{"tavolo/pkg/eventlog/logproof"}, "trees and signatures that others can check"},
+	{"github.com/hashicorp/golang-lru", []string{"tavolo/pkg/storage/lrucache"}, "its types cost compile time in every importer"},
 	{"github.com/google/renameio", []string{"tavolo/pkg/storage/atomicfile"}, "one way to write a file atomically"},
 	{"tavolo/proto/tavolo/api/v1/apiv1connect", nil, "it takes half a minute to compile; package apipath has the paths"},
 	{"rsc.io/qr", []string{"tavolo/services/gateway/rpc"}, "links as pictures"},

@@ -14,6 +14,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"sync"
 	"time"
@@ -51,7 +52,7 @@ type Options struct {
 
 // Server is the embedded NATS server.
 type Server struct {
-	nats        *server.Server
+	nats        runningServer
 	storeLock   *os.File
 	passwords   map[string]string // by service name
 	writeErrors chan error        // receives the first failed disk write
@@ -59,6 +60,15 @@ type Server struct {
 
 	mu    sync.Mutex // guards conns
 	conns []*nats.Conn
+}
+
+// runningServer hides the library's type from the importers of this package. Each would otherwise compile all generic
+// types of that server again. For the same reason, no method of Server has a type of the library in its signature.
+type runningServer interface {
+	nats.InProcessConnProvider
+	Addr() net.Addr
+	Shutdown()
+	WaitForShutdown()
 }
 
 // Start starts the embedded NATS server, and returns once it has recovered its streams and accepts requests.
@@ -106,20 +116,23 @@ func (s *Server) start(options Options) error {
 		s.passwords[bus.Issuer] = seed
 	}
 
-	natsOptions, err := s.serverOptions(options)
+	natsOptions, err := embeddedOptions(options, s.passwords)
 	if err != nil {
 		return err
 	}
 
-	if s.nats, err = server.NewServer(natsOptions); err != nil {
+	natsServer, err := server.NewServer(natsOptions)
+	if err != nil {
 		return fmt.Errorf("bus: create embedded server: %w", err)
 	}
+	s.nats = natsServer
+	s.requiresTLS = natsOptions.TLS
 
 	startErrors := make(chan error, 1)
 	logger := &serverLog{writeErrors: s.writeErrors, startErrors: startErrors}
 	const debug, trace, systemTrace = false, false, false
-	s.nats.SetLoggerV2(logger, debug, trace, systemTrace)
-	s.nats.Start() // returns when the streams are recovered
+	natsServer.SetLoggerV2(logger, debug, trace, systemTrace)
+	natsServer.Start() // returns when the streams are recovered
 
 	select {
 	case err := <-startErrors:
@@ -127,20 +140,20 @@ func (s *Server) start(options Options) error {
 	default:
 	}
 
-	if !s.nats.ReadyForConnections(readyTimeout) {
+	if !natsServer.ReadyForConnections(readyTimeout) {
 		return fmt.Errorf("%w: the embedded server does not accept connections", decider.Refuse("bus/not-started"))
 	}
 
 	return nil
 }
 
-func (s *Server) serverOptions(options Options) (natsOptions *server.Options, err error) {
+func embeddedOptions(options Options, passwords map[string]string) (natsOptions *server.Options, err error) {
 	hasFeedReaderPort := options.Readers != ""
 	// A port for feed readers is open to outsiders, so Tavolo's own services must not be able to sign in through it.
 	barServicesFromPort := hasFeedReaderPort
 
 	var config bytes.Buffer
-	if err := bus.WriteEmbeddedConfig(&config, s.passwords, barServicesFromPort); err != nil {
+	if err := bus.WriteEmbeddedConfig(&config, passwords, barServicesFromPort); err != nil {
 		return nil, err
 	}
 
@@ -164,8 +177,7 @@ func (s *Server) serverOptions(options Options) (natsOptions *server.Options, er
 	switch {
 	case hasFeedReaderPort:
 		natsOptions.Host, natsOptions.Port, natsOptions.TLSConfig, err = feedReadersAddress(options)
-		s.requiresTLS = natsOptions.TLSConfig != nil
-		natsOptions.TLS = s.requiresTLS
+		natsOptions.TLS = natsOptions.TLSConfig != nil
 		natsOptions.TLSTimeout = bus.AuthTimeoutSeconds
 	case options.Listen != "":
 		natsOptions.Host, natsOptions.Port, err = parseListenAddress(options.Listen)

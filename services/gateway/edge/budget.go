@@ -5,10 +5,10 @@ import (
 	"context"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/sync/semaphore"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/services/gateway/access"
 )
 
@@ -27,16 +27,13 @@ type budgetPart struct {
 	total      *semaphore.Weighted
 	totalBytes int64
 	shareBytes int64
-	shares     *lru.Cache[string, *semaphore.Weighted] // of recent senders
+	shares     lrucache.Cache[string, *semaphore.Weighted] // of recent senders
 	patience   time.Duration
 }
 
 // newBudgetPart panics if limits.Addresses is not positive.
 func newBudgetPart(totalBytes, shareBytes int64, limits Limits) *budgetPart {
-	shares, err := lru.New[string, *semaphore.Weighted](limits.Addresses)
-	if err != nil {
-		panic("gateway: create the budget for bodies: " + err.Error())
-	}
+	shares := lrucache.New[string, *semaphore.Weighted](limits.Addresses)
 	return &budgetPart{
 		total: semaphore.NewWeighted(totalBytes), totalBytes: totalBytes, shareBytes: shareBytes, shares: shares,
 		patience: limits.WaitTimeout,

@@ -9,8 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/services/gateway/reply"
 )
 
@@ -48,7 +47,7 @@ const maxGzippedBodies, maxGzippedBytes = 64, 256 << 10
 
 // gzippedByETag caches compressed bodies. An ETag is a hash of its body (reply.WriteWithETag), so no entry can become
 // outdated.
-var gzippedByETag, _ = lru.New[string, []byte](maxGzippedBodies) // fails only for a size that is not positive
+var gzippedByETag = lrucache.New[string, []byte](maxGzippedBodies)
 
 // Compress returns the body gzipped and sets the matching headers. It returns the body unchanged if it is small or of
 // another media type, if the client does not accept gzip, or if compression could leak a secret.

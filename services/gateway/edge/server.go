@@ -12,10 +12,9 @@ import (
 	"time"
 	"uuid"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
 )
@@ -96,7 +95,7 @@ type Edge struct {
 	Config
 	queue          requestQueue
 	arrivals, work *budgetPart
-	devices        *lru.Cache[string, *deviceLimit] // recently active devices, by token
+	devices        lrucache.Cache[string, *deviceLimit] // recently active devices, by token
 	addressBuckets *Buckets
 	crossOrigin    *http.CrossOriginProtection
 	proxyWarnings  proxyWarningThrottle
@@ -113,10 +112,7 @@ func New(config Config) *Edge {
 	}
 
 	limits := config.Limits
-	devices, err := lru.New[string, *deviceLimit](limits.Addresses)
-	if err != nil {
-		panic("gateway: create device limits: " + err.Error()) // only if the size is not positive
-	}
+	devices := lrucache.New[string, *deviceLimit](limits.Addresses)
 
 	return &Edge{
 		Config: config,

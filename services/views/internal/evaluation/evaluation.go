@@ -17,8 +17,6 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
@@ -27,6 +25,7 @@ import (
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/formats/signedfigures/regioninbox"
 	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/pkg/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -40,17 +39,17 @@ type Queries struct {
 	store *store.Store
 	roles *roles.Queries
 	// initiativeCache holds the input data for statistics per working group.
-	initiativeCache *lru.Cache[initiativeFactsKey, cachedInitiativeFacts]
+	initiativeCache lrucache.Cache[initiativeFactsKey, cachedInitiativeFacts]
 	// pastRoleCache caches roles that were recomputed as of a past time.
-	pastRoleCache *lru.Cache[pastRoleKey, pastRole]
+	pastRoleCache lrucache.Cache[pastRoleKey, pastRole]
 }
 
 // New returns the query handlers, with empty caches.
 func New(s *store.Store, roleQueries *roles.Queries) *Queries {
 	return &Queries{
 		store: s, roles: roleQueries,
-		initiativeCache: tables.NewCache[initiativeFactsKey, cachedInitiativeFacts](initiativeCacheSize),
-		pastRoleCache:   tables.NewCache[pastRoleKey, pastRole](pastRoleCacheSize),
+		initiativeCache: lrucache.New[initiativeFactsKey, cachedInitiativeFacts](initiativeCacheSize),
+		pastRoleCache:   lrucache.New[pastRoleKey, pastRole](pastRoleCacheSize),
 	}
 }
 

@@ -10,13 +10,12 @@ import (
 	"slices"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/eventlog/projection"
 	"tavolo/pkg/readmodel/evidence"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/pkg/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -43,12 +42,12 @@ type Projector struct {
 	// FormerNames are the members' names among those texts.
 	FormerNames []FormerName
 
-	aggregateCache *lru.Cache[int64, tables.ReplayedAggregate] // the current states of aggregates, by row id
-	rowIDs         *lru.Cache[aggregate.Key, int64]
+	aggregateCache lrucache.Cache[int64, tables.ReplayedAggregate] // the current states of aggregates, by row id
+	rowIDs         lrucache.Cache[aggregate.Key, int64]
 	firstVotes     map[string]int64 // by initiative id: when its first vote opened, in unix ns
 	lastEnrolments map[string]int64 // by initiative id: when someone last joined or changed constituency, in unix ns
 	// constituencyCache caches the constituency (stakeholder group) that each person last declared.
-	constituencyCache *lru.Cache[member, affiliation]
+	constituencyCache lrucache.Cache[member, affiliation]
 	// powerCache caches voting power, because a group usually votes by the same rule with the same people.
 	powerCache *power.Memo
 	// decisionsWithoutRoles has the row ids of decisions that are known to have no stored roles, such as open votes.
@@ -62,9 +61,9 @@ type Projector struct {
 // New returns a projector with empty caches.
 func New() *Projector {
 	return &Projector{
-		aggregateCache:    tables.NewCache[int64, tables.ReplayedAggregate](maxCachedAggregates),
-		rowIDs:            tables.NewCache[aggregate.Key, int64](4 * maxCachedAggregates),
-		constituencyCache: tables.NewCache[member, affiliation](4 * maxCachedAggregates),
+		aggregateCache:    lrucache.New[int64, tables.ReplayedAggregate](maxCachedAggregates),
+		rowIDs:            lrucache.New[aggregate.Key, int64](4 * maxCachedAggregates),
+		constituencyCache: lrucache.New[member, affiliation](4 * maxCachedAggregates),
 		firstVotes:        map[string]int64{}, lastEnrolments: map[string]int64{},
 		decisionsWithoutRoles: map[int64]bool{}, powerCache: &power.Memo{},
 	}

@@ -7,11 +7,10 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/storage/lrucache"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -34,7 +33,7 @@ const (
 // computes the indices, and then tells clients to reload.
 type votingPowerWorker struct {
 	store         *store.Store
-	computedPower *lru.Cache[decisionVersion, map[string]*apiv1.Judgement] // power indices by person or group
+	computedPower lrucache.Cache[decisionVersion, map[string]*apiv1.Judgement] // power indices by person or group
 	jobs          chan votingPowerJob
 
 	mu      sync.Mutex
@@ -60,7 +59,7 @@ type votingPowerJob struct {
 func newPowerWorker(s *store.Store) *votingPowerWorker {
 	return &votingPowerWorker{
 		store:         s,
-		computedPower: tables.NewCache[decisionVersion, map[string]*apiv1.Judgement](maxCachedDecisions),
+		computedPower: lrucache.New[decisionVersion, map[string]*apiv1.Judgement](maxCachedDecisions),
 		jobs:          make(chan votingPowerJob, maxQueuedJobs), pending: map[decisionVersion]chan struct{}{},
 	}
 }

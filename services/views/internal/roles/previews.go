@@ -6,16 +6,15 @@ import (
 	"strconv"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/storage/lrucache"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/views/internal/tables"
 )
 
 // This file limits what previews of voting power cost, because any member can ask for any rule. Cheap previews run side
@@ -34,7 +33,7 @@ const (
 
 type previews struct {
 	turn   chan struct{} // holds a token while a costly preview runs
-	costly *lru.Cache[previewKey, previewResult]
+	costly lrucache.Cache[previewKey, previewResult]
 }
 
 type previewKey struct {
@@ -48,7 +47,7 @@ type previewResult struct {
 }
 
 func newPreviews() *previews {
-	return &previews{turn: make(chan struct{}, 1), costly: tables.NewCache[previewKey, previewResult](maxCachedPreviews)}
+	return &previews{turn: make(chan struct{}, 1), costly: lrucache.New[previewKey, previewResult](maxCachedPreviews)}
 }
 
 // compute returns a preview that callers share and must not modify.

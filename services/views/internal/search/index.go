@@ -8,10 +8,9 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/privacy/audience"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/pkg/storage/sqlq"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -23,14 +22,14 @@ const maxGroups = 64
 
 // Index is the in-memory search index. It covers the groups in which people searched most recently.
 type Index struct {
-	groups *lru.Cache[groupKey, *groupIndex]
+	groups lrucache.Cache[groupKey, *groupIndex]
 }
 
 // groupKey identifies a group in the cache of search indexes.
 type groupKey struct{ workspace, initiative string }
 
 // NewIndex returns an empty index.
-func NewIndex() *Index { return &Index{tables.NewCache[groupKey, *groupIndex](maxGroups)} }
+func NewIndex() *Index { return &Index{lrucache.New[groupKey, *groupIndex](maxGroups)} }
 
 // groupIndex is the search index of one group.
 type groupIndex struct {

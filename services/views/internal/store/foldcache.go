@@ -4,9 +4,8 @@ import (
 	"math"
 	"sync"
 
-	"github.com/hashicorp/golang-lru/v2/simplelru"
-
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/pkg/storage/sqlite"
 )
 
@@ -38,14 +37,14 @@ type foldCache struct {
 	maxBytes int
 
 	mu    sync.Mutex // guards the fields below
-	folds *simplelru.LRU[foldKey, sizedAggregate]
+	folds lrucache.Cache[foldKey, sizedAggregate]
 	bytes int
 }
 
 func newFoldCache(maxBytes int) *foldCache {
 	c := &foldCache{maxBytes: maxBytes}
 	onRemoval := func(_ foldKey, fold sizedAggregate) { c.bytes -= c.weight(fold) }
-	c.folds, _ = simplelru.NewLRU(math.MaxInt, onRemoval) // fails only for a size that is not positive
+	c.folds = lrucache.NewWithEviction(math.MaxInt, onRemoval)
 	return c
 }
 

@@ -14,11 +14,11 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/eventlog/projection"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/pkg/storage/sqlite"
 	"tavolo/services/views/internal/projector"
 	"tavolo/services/views/internal/tables"
@@ -44,8 +44,8 @@ const (
 // Their files are temporary, and are deleted at each start.
 type pastDatabasePool struct {
 	dir         string
-	buildSlots  chan struct{}                     // a semaphore that limits how many databases are built at once
-	lastCommits *lru.Cache[lastCommitKey, uint64] // the last commit that was recorded by a given time
+	buildSlots  chan struct{}                         // a semaphore that limits how many databases are built at once
+	lastCommits lrucache.Cache[lastCommitKey, uint64] // the last commit that was recorded by a given time
 
 	mu       sync.Mutex // guards byLogEnd, and the fields readers and lastUsed of its values
 	byLogEnd map[logPosition]*pastDatabase
@@ -90,7 +90,7 @@ func newPastDatabasePool(dir string) *pastDatabasePool {
 	return &pastDatabasePool{
 		dir: dir, byLogEnd: map[logPosition]*pastDatabase{},
 		buildSlots:  make(chan struct{}, runtime.GOMAXPROCS(0)),
-		lastCommits: tables.NewCache[lastCommitKey, uint64](lastCommitCacheSize),
+		lastCommits: lrucache.New[lastCommitKey, uint64](lastCommitCacheSize),
 	}
 }
 

@@ -21,7 +21,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/nats-io/nats.go"
 	"golang.org/x/sync/semaphore"
 
@@ -33,6 +32,7 @@ import (
 	"tavolo/pkg/eventlog/clock"
 	"tavolo/pkg/eventlog/projection"
 	"tavolo/pkg/formats/signedfigures/regioninbox"
+	"tavolo/pkg/storage/lrucache"
 	"tavolo/pkg/storage/sqlite"
 	"tavolo/services/views/internal/projector"
 	"tavolo/services/views/internal/tables"
@@ -123,8 +123,8 @@ type database struct {
 	erased          erasedKeys
 	formerNames     formerNames
 	results         resultCache
-	rosters         *lru.Cache[string, *Roster] // by initiative
-	locationCache   resultCache                 // each aggregate's row id and last sequence, by its kind and id
+	rosters         lrucache.Cache[string, *Roster] // by initiative
+	locationCache   resultCache                     // each aggregate's row id and last sequence, by its kind and id
 	rowLists        resultCache
 	textFacts       resultCache
 	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
@@ -354,7 +354,7 @@ func (s *Store) openAndFollow(workspaceID string) (*database, error) {
 		return nil, err
 	}
 
-	d := &database{db: db, projector: projector.New(), rosters: tables.NewCache[string, *Roster](maxRosters)}
+	d := &database{db: db, projector: projector.New(), rosters: lrucache.New[string, *Roster](maxRosters)}
 
 	names, err := projector.FormerNamesAfter(s.ctx, db.Read(), 0)
 	if err != nil {

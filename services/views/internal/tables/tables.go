@@ -13,8 +13,6 @@ import (
 	"strconv"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/readmodel/evidence"
@@ -82,14 +80,4 @@ func MonthNumber(unixMilli int64) int64 {
 func MonthStart(month int64) int64 {
 	year, monthOfYear := int(month/12), time.Month(month%12+1)
 	return time.Date(year, monthOfYear, 1, 0, 0, 0, 0, italy.Zone).UnixMilli()
-}
-
-// NewCache returns a cache that evicts the least recently used entry. It panics unless size is positive.
-func NewCache[Key comparable, Value any](size int) *lru.Cache[Key, Value] {
-	cache, err := lru.New[Key, Value](size)
-	if err != nil {
-		panic(err)
-	}
-
-	return cache
 }
