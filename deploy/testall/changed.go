@@ -13,6 +13,9 @@ func testsWholeSystem(path string) bool {
 	return strings.HasPrefix(path, "tests/") && path != "tests/architecture"
 }
 
+// testsOverHTTP ends the path of a package that has only tests, which are about the package above it.
+const testsOverHTTP = "/overhttp"
+
 // goPackage has paths that are relative to the module.
 type goPackage struct {
 	path         string
@@ -70,7 +73,8 @@ func planQuickRun(files []string, packages []goPackage) (plan quickRun) {
 	changed := changedPackages(files, packages)
 	var quick, dependents []string
 	for _, p := range packages {
-		isChanged := slices.Contains(changed, p.path)
+		tested := strings.TrimSuffix(p.path, testsOverHTTP)
+		isChanged := slices.Contains(changed, p.path) || slices.Contains(changed, tested)
 		if isChanged && !testsWholeSystem(p.path) {
 			quick = append(quick, "./"+p.path)
 		} else if isChanged || slices.ContainsFunc(p.dependencies, func(d string) bool { return slices.Contains(changed, d) }) {

@@ -20,3 +20,14 @@ func TestPlanQuickRun_TestsTheChangeAndNamesTheRest(t *testing.T) {
 		t.Errorf("left = %q, want the views and the browser tests", left)
 	}
 }
+
+func TestPlanQuickRun_IncludesTestsOverHTTP(t *testing.T) {
+	plan := planQuickRun([]string{"services/gateway/rpc/body.go"}, []goPackage{
+		{path: "services/gateway/rpc"}, {path: "services/gateway/rpc/overhttp"}, {path: "services/gateway/edge/overhttp"},
+	})
+
+	want := []string{"go", "test", "./services/gateway/rpc", "./services/gateway/rpc/overhttp"}
+	if d := cmp.Diff(want, plan.suites[0].command); d != "" {
+		t.Errorf("command (-want +got):\n%s", d)
+	}
+}

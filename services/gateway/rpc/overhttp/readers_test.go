@@ -1,4 +1,4 @@
-package rpc_test
+package overhttp
 
 import (
 	"io/fs"
@@ -70,7 +70,7 @@ func TestEveryFormOfAMemberSaysWhoReadsIt(t *testing.T) {
 	sends := regexp.MustCompile(`(?:commandv1\.|Service/)(?:` + strings.Join(commands, "|") + `)["{]`)
 	isNoMembersScreen := regexp.MustCompile(`_test\.go$|^client/src/(api\.ts|gen/|console/|offline/|past/|sheets/|since/)`)
 
-	senders, web := 0, os.DirFS("../../../web")
+	senders, web := 0, os.DirFS("../../../../web")
 	check := func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || isNoMembersScreen.MatchString(path) {
 			return err

@@ -1,4 +1,4 @@
-package edge_test
+package overhttp
 
 import (
 	"fmt"

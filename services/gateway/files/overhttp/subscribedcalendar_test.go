@@ -1,4 +1,4 @@
-package files_test
+package overhttp
 
 import (
 	"crypto/sha256"

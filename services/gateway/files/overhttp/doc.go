@@ -1,0 +1,3 @@
+// Package overhttp tests package files through a running gateway. Beside the internal tests of files, these would make
+// Go compile every package that depends on it a second time.
+package overhttp
