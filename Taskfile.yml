@@ -6,7 +6,7 @@ vars:
   TASK: "{{shellQuote .TASK_EXE}}"
   TESTALL: TESTALL_TASK={{.TASK}} go run ./deploy/testall
   BUF: npx --yes --package=@bufbuild/buf@1.76.0 buf
-  NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
+  NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
   GO_BUILD: go build $REBUILD -ldflags="-s -w"
   # The longest packages start first, so that they do not run alone at the end.
   GO_PACKAGES: '{{.GO_PACKAGES | default "./tests/... ./..."}}'
@@ -207,12 +207,17 @@ tasks:
   check:
     desc: Every check of the source, the contract and the libraries. It goes on after a failure.
     deps: [client]
-    cmds: ["{{.TESTALL}} each format types biome imports weights proto-lint proto-breaking generated vulnerable vet staticcheck deadcode"]
+    cmds: ["{{.TESTALL}} each format types biome imports weights proto-lint proto-breaking generated vulnerable vet fix staticcheck deadcode"]
 
   vet:
     desc: Refuse what go vet finds.
     env: {GOGC: "400"}
     cmds: [go vet ./...]
+
+  fix:
+    desc: Refuse Go that `go fix` would modernize, and show the change.
+    env: {GOGC: "400"}
+    cmds: [go fix -diff ./...]
 
   staticcheck:
     desc: Refuse what staticcheck finds.
