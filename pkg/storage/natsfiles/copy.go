@@ -1,8 +1,6 @@
 package natsfiles
 
 import (
-	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,8 +16,6 @@ import (
 // not copied, to complete such a batch.
 
 const (
-	batchIDHeader     = "\r\nNats-Batch-Id:"
-	batchCommitHeader = "\r\nNats-Batch-Commit:"
 	// metadataReadAttempts limits the attempts to read a stream's metadata (meta.inf) with a matching checksum
 	// (meta.sum). The server writes them one after the other, so they can briefly differ.
 	metadataReadAttempts = 20
@@ -92,7 +88,7 @@ func (r *CopyReader) Read(path string, content []byte, each func(workspace strin
 		r.lastSeqs = map[string]uint64{}
 	}
 	r.lastSeqs[stream], _, _ = readRecords(blockChecksumKey(stream, number), content, r.lastSeqs[stream],
-		func(seq uint64, commit []byte) { each(workspace, seq, commit) })
+		func(commit record) { each(workspace, commit.seq, commit.body) })
 }
 
 // copyLog omits an unfinished atomic batch at the end of the stream.
@@ -130,19 +126,23 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 			return 0, err
 		}
 
-		var intactBytes, stopReason int
-		lastReadSeq, intactBytes, stopReason = readRecords(blockChecksumKey(name, number), data, lastReadSeq, ignoreMessage)
-		isLastBlock := i == len(blocks)-1
-		tornInMiddle := stopReason == stoppedAtDamage && !isLastBlock // only the last file may end in a partial write
-		if stopReason == stoppedAtGap || tornInMiddle {
+		var lastComplete record // stands alone, or ends a batch
+		readSeq, intactBytes, rest := readRecords(blockChecksumKey(name, number), data, lastReadSeq, func(r record) {
+			if !r.inOpenBatch() {
+				lastComplete = r
+			}
+		})
+		lastReadSeq = readSeq
+		// Only the last file may end in a partial write.
+		if isLastBlock := i == len(blocks)-1; rest == corrupt || rest == torn && !isLastBlock {
 			return 0, damagedLogError(name, path)
 		}
 
-		if seq, offset := lastCompleteCommit(data[:intactBytes]); seq > 0 {
+		if lastComplete.seq > 0 {
 			if err := flush(); err != nil {
 				return 0, err
 			}
-			lastSeq, firstPendingIndex, completeBytes = seq, i, offset
+			lastSeq, firstPendingIndex, completeBytes = lastComplete.seq, i, lastComplete.end
 		}
 
 		pendingFiles = append(pendingFiles, data[:intactBytes])
@@ -184,34 +184,4 @@ func copyMetaFiles(folder string, put func(path string, content []byte) error) e
 
 		time.Sleep(metadataRetryDelay)
 	}
-}
-
-// lastCompleteCommit finds the last message in data that either stands alone or ends an atomic batch. It returns that
-// message's sequence and end offset, or zeros if there is none. data must consist of intact records.
-func lastCompleteCommit(data []byte) (lastSeq uint64, endOffset int) {
-	for offset := 0; offset < len(data); {
-		size := recordSize(data[offset:])
-		record := data[offset : offset+size]
-		offset += size
-		if inOpenBatch(record) {
-			continue
-		}
-		if seq := recordSequence(record); seq&(tombstoneFlag|erasedFlag) == 0 { // not a deleted message
-			lastSeq, endOffset = seq, offset
-		}
-	}
-
-	return lastSeq, endOffset
-}
-
-func inOpenBatch(record []byte) bool {
-	if !recordHasHeaders(record) {
-		return false
-	}
-
-	subjectSize := int(binary.LittleEndian.Uint16(record[subjectSizeOffset:]))
-	afterSubject := record[recordHeadSize+subjectSize:] // the length of the headers, then the headers
-	headersSize := int(binary.LittleEndian.Uint32(afterSubject))
-	headers := afterSubject[headersLengthSize:][:headersSize]
-	return bytes.Contains(headers, []byte(batchIDHeader)) && !bytes.Contains(headers, []byte(batchCommitHeader))
 }

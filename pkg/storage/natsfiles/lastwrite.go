@@ -41,10 +41,18 @@ func repeatLastWrite(folder string, block int, buffer *[]byte) error {
 		return err
 	}
 
+	hash := newHash(blockChecksumKey(filepath.Base(folder), block))
+	var lastWriteStart, intactBytes int
+	for r := range intactRecords(hash, data) {
+		if r.batchStart() == r.seq { // stands alone, or starts a batch
+			lastWriteStart = r.start
+		}
+		intactBytes = r.end
+	}
+
 	// Survey accepts a damaged last write. Only without its index does the server drop that, as after a crash. It would
 	// also drop intact messages behind the damage.
-	hash := newHash(blockChecksumKey(filepath.Base(folder), block))
-	if rest := data[intactPrefix(hash, data):]; len(rest) > 0 && !hasIntactMessage(hash, rest) {
+	if rest := data[intactBytes:]; len(rest) > 0 && !hasWrittenMessage(hash, rest) {
 		if err := removeIndex(folder); err != nil {
 			return err
 		}
@@ -55,26 +63,6 @@ func repeatLastWrite(folder string, block int, buffer *[]byte) error {
 		return err
 	}
 
-	offset := lastWriteOffset(data)
-	_, err = file.WriteAt(data[offset:], int64(offset))
+	_, err = file.WriteAt(data[lastWriteStart:], int64(lastWriteStart))
 	return errors.Join(err, file.Sync(), file.Close())
-}
-
-// lastWriteOffset returns the offset of the last message in a message file. If that message is part of an atomic batch,
-// it returns the offset of the batch's first message.
-func lastWriteOffset(data []byte) (start int) {
-	for offset := 0; len(data)-offset >= minRecordSize; {
-		size := recordSize(data[offset:])
-		if size < minRecordSize || size > len(data)-offset {
-			break
-		}
-
-		record := data[offset : offset+size]
-		if seq := recordSequence(record); batchStart(record, seq) == seq { // stands alone, or starts a batch
-			start = offset
-		}
-		offset += size
-	}
-
-	return start
 }

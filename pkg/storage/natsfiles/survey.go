@@ -64,15 +64,7 @@ const (
 	erasedFlag        = 1 << 63 // flag in the sequence field: the message was erased
 )
 
-func recordSize(data []byte) int { return int(binary.LittleEndian.Uint32(data) &^ hasHeadersFlag) }
-
-func recordHasHeaders(record []byte) bool {
-	return binary.LittleEndian.Uint32(record)&hasHeadersFlag != 0
-}
-
-func recordSequence(record []byte) uint64 { return binary.LittleEndian.Uint64(record[sequenceOffset:]) }
-
-func ignoreMessage(uint64, []byte) {}
+func recordSequence(data []byte) uint64 { return binary.LittleEndian.Uint64(data[sequenceOffset:]) }
 
 // The names of the NATS accounts (isolated namespaces) on the server. Each account has a folder of streams.
 const (
@@ -234,9 +226,9 @@ func checkMetaFiles(folder string, hasMessages bool) (damagedPath string, err er
 // sets stream.Last to the last intact sequence, and stream.Fault to the path of a corrupted file. A gap in the
 // sequences counts as damage, because a log never deletes messages.
 func (stream *Stored) checkMessages(onMessage Each, buffer *[]byte) error {
-	handle := func(seq uint64, body []byte) {
+	handle := func(r record) {
 		if onMessage != nil {
-			onMessage(stream.Name, seq, body)
+			onMessage(stream.Name, r.seq, r.body)
 		}
 	}
 
@@ -247,14 +239,13 @@ func (stream *Stored) checkMessages(onMessage Each, buffer *[]byte) error {
 		}
 
 		checksumKey := blockChecksumKey(stream.Name, number)
-		lastSeq, intactBytes, stopReason := readRecords(checksumKey, data, stream.Last, handle)
+		lastSeq, intactBytes, rest := readRecords(checksumKey, data, stream.Last, handle)
 		stream.Last = lastSeq
-		if stopReason != stoppedAtEOF {
+		if rest != intact {
 			stream.firstDamaged, stream.intactBytes = i, int64(intactBytes)
 			isLastBlock := i == len(stream.blockNumbers)-1
 			// An unacknowledged write at the very end of the log is normal after a crash. Anything else is corruption.
-			if stopReason == stoppedAtGap || !isLastBlock ||
-				damageWasAcknowledged(checksumKey, data[intactBytes:], lastSeq) {
+			if rest == corrupt || !isLastBlock || damageWasAcknowledged(checksumKey, data[intactBytes:], lastSeq) {
 				stream.Fault = stream.blockPath(i)
 			}
 			return nil
@@ -341,40 +332,30 @@ func removeIndex(folder string) error {
 	return removeIfPresent(filepath.Join(folder, "msgs", "index.db"))
 }
 
-// The reasons why readRecords stops.
-const (
-	stoppedAtEOF    = iota
-	stoppedAtDamage // reading stopped at a damaged or incomplete message
-	stoppedAtGap    // reading stopped at an intact message whose predecessor is missing
-)
-
-// readRecords parses and verifies the records of a message file, and calls handle for each message. lastSeq is the
-// sequence of the message before this file. It returns the sequence of the last intact message, the length of the
-// intact part of data, and why it stopped: stoppedAtEOF, stoppedAtDamage or stoppedAtGap.
+// readRecords verifies the records of a log's message file, and calls handle for each message. lastSeq is the sequence
+// of the message before this file. It returns the sequence of the last intact message, the length of the intact part of
+// data, and the condition of the rest. The rest is corrupt also if a message is missing before it.
 func readRecords(
-	checksumKey string, data []byte, lastSeq uint64, handle func(seq uint64, body []byte),
-) (lastIntactSeq uint64, intactBytes, stopReason int) {
+	checksumKey string, data []byte, lastSeq uint64, handle func(record),
+) (lastIntactSeq uint64, intactBytes int, rest condition) {
 	hash := newHash(checksumKey)
-	for len(data) > 0 {
-		record, isIntact := parseRecord(hash, data)
-		if !isIntact {
-			return lastSeq, intactBytes, stoppedAtDamage
-		}
-
-		seq := recordSequence(data)
+	for intactBytes < len(data) {
+		r, state := parseRecord(hash, data, intactBytes)
 		switch {
-		case seq&(tombstoneFlag|erasedFlag) != 0: // the record contains no message
-		case seq != lastSeq+1:
-			return lastSeq, intactBytes, stoppedAtGap
+		case state != intact:
+			return lastSeq, intactBytes, state
+		case r.seq&(tombstoneFlag|erasedFlag) != 0: // the record contains no message
+		case r.seq != lastSeq+1:
+			return lastSeq, intactBytes, corrupt
 		default:
-			lastSeq = seq
-			handle(seq, record.body)
+			lastSeq = r.seq
+			handle(r)
 		}
 
-		data, intactBytes = data[record.size:], intactBytes+record.size
+		intactBytes = r.end
 	}
 
-	return lastSeq, intactBytes, stoppedAtEOF
+	return lastSeq, intactBytes, intact
 }
 
 // blockChecksumKey returns the string from which the NATS server derives the hash key for the checksums in one message

@@ -42,7 +42,6 @@ func (t *Tail) Read(each func(seq uint64, commit []byte) error) (lastSeq uint64,
 	blocks = slices.DeleteFunc(blocks, func(number int) bool { return number < t.end.block })
 
 	var pending [][]byte // the commits after t.end; a batch can span several files
-	collect := func(_ uint64, commit []byte) { pending = append(pending, commit) }
 	for i, number := range blocks {
 		var start tailPosition
 		if number == t.end.block {
@@ -54,10 +53,16 @@ func (t *Tail) Read(each func(seq uint64, commit []byte) error) (lastSeq uint64,
 			return 0, err
 		}
 
-		readSeq, intact, stop := readRecords(key, data, t.end.seq+uint64(len(pending)), collect)
-		isBeingWritten := stop == stoppedAtDamage && i == len(blocks)-1 && !damageWasAcknowledged(key, data[intact:], readSeq)
+		var lastComplete record // stands alone, or ends a batch
+		readSeq, intactBytes, rest := readRecords(key, data, t.end.seq+uint64(len(pending)), func(r record) {
+			pending = append(pending, r.body)
+			if !r.inOpenBatch() {
+				lastComplete = r
+			}
+		})
+		isBeingWritten := rest == torn && i == len(blocks)-1 && !damageWasAcknowledged(key, data[intactBytes:], readSeq)
 
-		if seq, size := lastCompleteCommit(data[:intact]); seq > 0 {
+		if seq, size := lastComplete.seq, lastComplete.end; seq > 0 {
 			for next := t.end.seq + 1; next <= seq; next, pending = next+1, pending[1:] {
 				if err := each(next, pending[0]); err != nil {
 					return 0, err
@@ -65,7 +70,7 @@ func (t *Tail) Read(each func(seq uint64, commit []byte) error) (lastSeq uint64,
 			}
 			t.end = tailPosition{number, start.offset + size, seq, string(data[size-checksumSize : size])}
 		}
-		if stop != stoppedAtEOF && !isBeingWritten {
+		if rest != intact && !isBeingWritten {
 			return 0, damagedLogError(stream, path)
 		}
 	}

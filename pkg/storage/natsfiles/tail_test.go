@@ -13,6 +13,7 @@ import (
 
 // storedRecord encodes a message of LOG_w without a subject, as the server does.
 func storedRecord(block int, seq uint64, headers, body string) []byte {
+	headers = "NATS/1.0" + headers + endOfHeaders
 	record := make([]byte, recordHeadSize)
 	binary.LittleEndian.PutUint32(record, uint32(minRecordSize+headersLengthSize+len(headers+body))|hasHeadersFlag)
 	binary.LittleEndian.PutUint64(record[sequenceOffset:], seq)
