@@ -89,8 +89,7 @@ func Start(options Options) (*Server, error) {
 
 	storeDir := options.StoreDir
 	// Repair what a crash or a failed disk write may have left in the store, before the server opens it.
-	err = errors.Join(
-		natsfiles.WriteMissingChecksums(storeDir), natsfiles.DropDamaged(storeDir), natsfiles.RepeatLastWrites(storeDir))
+	err = errors.Join(natsfiles.DropDamaged(storeDir), natsfiles.RepeatLastWrites(storeDir))
 	if err == nil {
 		err = s.start(options)
 	}

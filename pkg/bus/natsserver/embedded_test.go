@@ -208,68 +208,6 @@ func BenchmarkStart(b *testing.B) {
 	}
 }
 
-// If the process is killed between writing a stream's description and its checksum, later acknowledged messages
-// must survive.
-func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
-	t.Parallel()
-
-	dir := t.TempDir()
-
-	publishToLog := func(s *natsserver.Server) jetstream.Stream {
-		t.Helper()
-
-		nc, err := s.Connect(bus.Ledger)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(nc.Close)
-
-		js, err := jetstream.New(nc)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		opened, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "LOG_dsm", Subjects: []string{"log.dsm.>"}})
-		if err != nil && !errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
-			t.Fatal(err)
-		}
-
-		if opened == nil {
-			if opened, err = js.Stream(t.Context(), "LOG_dsm"); err != nil {
-				t.Fatal(err)
-			}
-		}
-
-		if _, err := js.Publish(t.Context(), "log.dsm.a", []byte("acknowledged")); err != nil {
-			t.Fatal(err)
-		}
-
-		return opened
-	}
-
-	s, err := natsserver.Start(natsserver.Options{StoreDir: dir, Temporary: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	publishToLog(s)
-	s.Shutdown()
-
-	sums, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "LOG_dsm", "meta.sum"))
-	if err != nil || len(sums) != 1 {
-		t.Fatalf("checksum files = %v, %v; want one", sums, err)
-	}
-
-	if err := os.Remove(sums[0]); err != nil {
-		t.Fatal(err)
-	}
-
-	s = start(t, natsserver.Options{StoreDir: dir, Temporary: true})
-	if info, err := publishToLog(s).Info(t.Context()); err != nil || info.State.Msgs != 2 {
-		t.Errorf("stream after the restart = %+v, %v; want both messages", info, err)
-	}
-}
-
 // A service can rebuild its own streams from the logs, so a damaged one must not stop the server from creating it
 // again.
 func TestStart_DropsDamagedServiceStream(t *testing.T) {

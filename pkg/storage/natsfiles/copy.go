@@ -17,7 +17,7 @@ import (
 
 const (
 	// metadataReadAttempts limits the attempts to read a stream's metadata (meta.inf) with a matching checksum
-	// (meta.sum). The server writes them one after the other, so they can briefly differ.
+	// (meta.sum). The server can replace both between two reads.
 	metadataReadAttempts = 20
 	metadataRetryDelay   = 50 * time.Millisecond
 )
@@ -160,26 +160,22 @@ func blockFile(n int) string { return filepath.Join("msgs", strconv.Itoa(n)+".bl
 // copyMetaFiles passes a stream's metadata (meta.inf) and its checksum (meta.sum) to put. It retries while they do not
 // match, because the server may be rewriting them.
 func copyMetaFiles(folder string, put func(path string, content []byte) error) error {
+	name := filepath.Base(folder)
 	for attempt := 1; ; attempt++ {
-		meta, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
-		if err != nil {
+		meta, isIntact, err := readMeta(folder, name)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 
-		sum, err := os.ReadFile(filepath.Join(folder, "meta.sum"))
-		if err != nil {
-			return err
-		}
-
-		if string(sum) == metaChecksum(filepath.Base(folder), meta) {
+		if isIntact {
 			if err := put("meta.inf", meta); err != nil {
 				return err
 			}
-			return put("meta.sum", sum)
+			return put("meta.sum", []byte(metaChecksum(name, meta)))
 		}
 
 		if attempt == metadataReadAttempts {
-			return damagedLogError(filepath.Base(folder), filepath.Join(folder, "meta.inf"))
+			return damagedLogError(name, filepath.Join(folder, "meta.inf"))
 		}
 
 		time.Sleep(metadataRetryDelay)

@@ -1,7 +1,6 @@
 package natsfiles
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,42 +8,6 @@ import (
 	"os"
 	"path/filepath"
 )
-
-// This file repairs streams whose creation a crash interrupted.
-//
-// The server writes a stream's metadata (meta.inf) and then its checksum (meta.sum). If it is killed in between, it
-// skips the stream at the next start. A new stream with the same name then reuses the folder, again without a checksum,
-// and the following start would lose its acknowledged messages.
-
-// WriteMissingChecksums creates meta.sum for every stream that has a valid meta.inf but no checksum. Call it before the
-// server starts.
-func WriteMissingChecksums(dir string) error {
-	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
-	if err != nil {
-		return err
-	}
-
-	for _, folder := range folders {
-		sumPath := filepath.Join(folder, "meta.sum")
-		if _, err := os.Stat(sumPath); !os.IsNotExist(err) {
-			continue
-		}
-
-		meta, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
-		var stream struct {
-			Name string `json:"name"`
-		}
-		if err != nil || json.Unmarshal(meta, &stream) != nil || stream.Name != filepath.Base(folder) {
-			continue // invalid metadata, which the server will report
-		}
-
-		if err := os.WriteFile(sumPath, []byte(metaChecksum(stream.Name, meta)), 0o600); err != nil {
-			return fmt.Errorf("natsfiles: create the checksum file meta.sum of a stream: %w", err)
-		}
-	}
-
-	return nil
-}
 
 // TrialStream is the name of the stream for trial writes, which check that the disk accepts writes.
 const TrialStream = "TRIAL"
@@ -107,15 +70,14 @@ func isWhole(folder string) (bool, error) {
 	return checksumMatches(folder, stream.Name)
 }
 
-// checksumMatches reports whether meta.inf in the folder of a stream or consumer matches meta.sum. It also returns true
-// if either file is missing.
+// checksumMatches reports whether the metadata of a stream or consumer match their checksum. It also returns true if
+// either is missing.
 func checksumMatches(folder, name string) (bool, error) {
-	meta, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
-	sum, sumErr := os.ReadFile(filepath.Join(folder, "meta.sum"))
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(sumErr, fs.ErrNotExist) {
-		return true, nil // creation was interrupted: the server completes it
+	_, isIntact, err := readMeta(folder, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return true, nil // creation was interrupted, and the service repeats it
 	}
-	return string(sum) == metaChecksum(name, meta), errors.Join(err, sumErr)
+	return isIntact, err
 }
 
 // removeSchedule deletes the server's list of when timers are due, because the file has no checksum. The server makes

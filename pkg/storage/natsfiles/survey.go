@@ -194,32 +194,36 @@ func listBlocks(folder string) (numbers []int, err error) {
 	return numbers, err
 }
 
-// checkMetaFiles checks a stream's metadata file, meta.inf. It returns the file's path if the file is missing, empty or
-// fails its checksum, and otherwise "". A stream without messages always passes, because a crash may have interrupted
-// its creation.
+// checkMetaFiles returns the path of a stream's meta.inf if that file or its checksum is missing or wrong, and otherwise
+// "". A stream without messages always passes, because a crash may have interrupted its creation. The server then skips
+// it, and writes both files when it is created again.
 func checkMetaFiles(folder string, hasMessages bool) (damagedPath string, err error) {
-	metaPath := filepath.Join(folder, "meta.inf")
-	meta, err := os.ReadFile(metaPath)
-	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(meta) == 0) {
-		if hasMessages {
-			return metaPath, nil
-		}
-		return "", nil
-	}
-	if err != nil {
+	_, isIntact, err := readMeta(folder, filepath.Base(folder))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
 
+	if hasMessages && !isIntact {
+		return filepath.Join(folder, "meta.inf"), nil
+	}
+	return "", nil
+}
+
+// readMeta returns the metadata of a stream or consumer that matches meta.sum. The server writes meta.inf.new, then
+// meta.sum, and then renames the first to meta.inf. After a crash it finishes that if the checksum was written.
+func readMeta(folder, name string) (meta []byte, isIntact bool, err error) {
 	sum, err := os.ReadFile(filepath.Join(folder, "meta.sum"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil // not damage: WriteMissingChecksums creates the file at startup
+	if err != nil {
+		return nil, false, err
 	}
 
-	if err == nil && hasMessages && string(sum) != metaChecksum(filepath.Base(folder), meta) {
-		return metaPath, nil
+	for _, file := range []string{"meta.inf.new", "meta.inf"} {
+		meta, err = os.ReadFile(filepath.Join(folder, file))
+		if err == nil && metaChecksum(name, meta) == string(sum) {
+			return meta, true, nil
+		}
 	}
-
-	return "", err
+	return nil, false, err
 }
 
 // checkMessages verifies the messages of an event log, and passes each intact message to the callback onMessage. It
