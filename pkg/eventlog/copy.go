@@ -13,8 +13,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
-
-	"tavolo/pkg/storage/natsfiles"
 )
 
 // responseHeaders are the headers that the server adds to a stored message when it returns it.
@@ -23,11 +21,20 @@ var responseHeaders = []string{
 	jetstream.LastSequenceHeader, "Nats-Num-Pending", "Nats-UpTo-Sequence",
 }
 
-// Copy backs up the event logs of all workspaces from a running server, and needs only read access. It encodes the logs
-// as the files of a JetStream store, and calls put with the relative path and the content of each file. It returns the
-// sequence of the last copied commit of each workspace.
+// Message is one message of an event log's stream, as the server stores it.
+type Message struct {
+	Seq     uint64
+	Time    time.Time
+	Subject string
+	// Header has the headers in NATS wire format, including the final empty line. It is nil if there are none.
+	Header []byte
+	Data   []byte
+}
+
+// Copy reads the event logs of all workspaces from a running server, and needs only read access. It calls store with the
+// name, the JSON configuration and the messages of each stream, and returns the last sequences that store reports.
 func (l *Log) Copy(
-	ctx context.Context, put func(path string, content []byte) error,
+	ctx context.Context, store func(stream string, config []byte, messages iter.Seq2[Message, error]) (uint64, error),
 ) (copiedUpTo map[string]uint64, err error) {
 	// Look up each stream by name, because a cluster omits a stream from its list while it elects the stream's leader.
 	lastSeqs, err := l.LastSeqsByName(ctx)
@@ -43,7 +50,7 @@ func (l *Log) Copy(
 		}
 
 		messages := l.messages(ctx, workspace, lastSeqs[workspace])
-		copiedUpTo[workspace], err = natsfiles.EncodeLog(Stream(workspace), streamConfig, messages, put)
+		copiedUpTo[workspace], err = store(Stream(workspace), streamConfig, messages)
 		if err != nil {
 			return nil, fmt.Errorf("eventlog: copy workspace %s: %w", workspace, err)
 		}
@@ -65,15 +72,15 @@ func (l *Log) encodeStreamConfig(ctx context.Context, workspace string) ([]byte,
 	return json.Marshal(config)
 }
 
-func (l *Log) messages(ctx context.Context, workspace string, lastSeq uint64) iter.Seq2[natsfiles.Message, error] {
-	return func(yield func(natsfiles.Message, error) bool) {
+func (l *Log) messages(ctx context.Context, workspace string, lastSeq uint64) iter.Seq2[Message, error] {
+	return func(yield func(Message, error) bool) {
 		err := l.readMessages(ctx, workspace, 1, lastSeq, func(seq uint64, msg *nats.Msg) error {
 			storedAt, err := time.Parse(time.RFC3339Nano, lastHeaderValue(msg.Header, jetstream.TimeStampHeaer))
 			if err != nil {
 				return unknownEventError("a message without a timestamp")
 			}
 
-			stored := natsfiles.Message{
+			stored := Message{
 				Seq: seq, Time: storedAt, Subject: lastHeaderValue(msg.Header, jetstream.SubjectHeader),
 				Header: encodeStoredHeaders(msg.Header), Data: msg.Data,
 			}
@@ -83,7 +90,7 @@ func (l *Log) messages(ctx context.Context, workspace string, lastSeq uint64) it
 			return nil
 		})
 		if err != nil && !errors.Is(err, errStopIteration) {
-			yield(natsfiles.Message{}, err)
+			yield(Message{}, err)
 		}
 	}
 }

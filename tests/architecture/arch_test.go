@@ -156,8 +156,8 @@ var libraryUsers = []struct {
 	only    []string
 	reason  string
 }{
-	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus/natsserver", "tavolo/pkg/storage/natsfiles", "tavolo/tests/systemtest"}, "they run the server, and let it write its files"},
-	{"github.com/klauspost/compress", []string{"tavolo/pkg/storage/natsfiles", "tavolo/pkg/formats/export"}, "the framing of the server's snapshots, and fast archives"},
+	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus/natsserver", "tavolo/cmd/tavolo/backups", "tavolo/tests/systemtest"}, "they run the server, and let it write its files"},
+	{"github.com/klauspost/compress", []string{"tavolo/cmd/tavolo/backups", "tavolo/pkg/formats/export"}, "the framing of the server's snapshots, and fast archives"},
 	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/storage/sqlite", "tavolo/examples/projection"}, "SQLite is opened the one right way"},
 	{
 		"github.com/ThreeDotsLabs/watermill",

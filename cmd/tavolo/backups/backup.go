@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -328,7 +329,9 @@ func (b Backup) CopyLogs(ctx context.Context, put func(path string, content []by
 		return nil, err
 	}
 
-	return log.Copy(ctx, put)
+	return log.Copy(ctx, func(stream string, config []byte, messages iter.Seq2[eventlog.Message, error]) (uint64, error) {
+		return encodeLog(stream, config, messages, put)
+	})
 }
 
 // copyKeys copies the key databases, then the current key-encryption key (KEK), and then the retired KEKs. In this

@@ -34,13 +34,7 @@ func CopyLogs(dir string, put func(path string, content []byte) error) (lastSeqs
 	lastSeqs = map[string]uint64{}
 	for _, folder := range folders {
 		name := filepath.Base(folder)
-		relative, err := filepath.Rel(dir, folder)
-		if err == nil {
-			workspace := strings.TrimPrefix(name, logStreamPrefix)
-			putRelative := func(path string, content []byte) error { return put(filepath.Join(relative, path), content) }
-			lastSeqs[workspace], err = copyLog(name, folder, putRelative)
-		}
-		if err != nil {
+		if lastSeqs[strings.TrimPrefix(name, logStreamPrefix)], err = CopyLog(folder, put); err != nil {
 			return nil, fmt.Errorf("natsfiles: copy %s: %w", name, err)
 		}
 	}
@@ -72,7 +66,7 @@ func StoredLogs(dir string) (workspaces []string, err error) {
 	return workspaces, nil
 }
 
-// CopyReader reads the commits in the files that CopyLogs and EncodeLog pass on. The zero value is ready to use.
+// CopyReader reads the commits in the files that CopyLogs and CopyLog pass on. The zero value is ready to use.
 type CopyReader struct{ lastSeqs map[string]uint64 }
 
 // Read calls each for every commit in a file. The files of a log must come in their order, and others are ignored.
@@ -91,14 +85,20 @@ func (r *CopyReader) Read(path string, content []byte, each func(workspace strin
 		func(commit record) { each(workspace, commit.seq, commit.body) })
 }
 
-// copyLog omits an unfinished atomic batch at the end of the stream.
-func copyLog(name, folder string, put func(path string, content []byte) error) (lastSeq uint64, err error) {
+// CopyLog is CopyLogs for the folder of one stream, which may belong to any account. It omits an unfinished atomic batch
+// at the end of the stream.
+func CopyLog(folder string, put func(path string, content []byte) error) (lastSeq uint64, err error) {
+	name := filepath.Base(folder)
+	putFile := func(file string, content []byte) error {
+		return put(filepath.Join("jetstream", LogAccount, "streams", name, file), content)
+	}
+
 	blocks, err := listBlocks(folder)
 	if err != nil || len(blocks) == 0 {
 		return 0, err
 	}
 
-	if err := copyMetaFiles(folder, put); err != nil {
+	if err := copyMetaFiles(folder, putFile); err != nil {
 		return 0, err
 	}
 
@@ -110,7 +110,7 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 
 	flush := func() error {
 		for i, content := range pendingFiles {
-			if err := put(blockFile(blocks[firstPendingIndex+i]), content); err != nil {
+			if err := putFile(blockFile(blocks[firstPendingIndex+i]), content); err != nil {
 				return err
 			}
 		}
@@ -152,7 +152,7 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		return 0, nil
 	}
 
-	return lastSeq, put(blockFile(blocks[firstPendingIndex]), pendingFiles[0][:completeBytes])
+	return lastSeq, putFile(blockFile(blocks[firstPendingIndex]), pendingFiles[0][:completeBytes])
 }
 
 func blockFile(n int) string { return filepath.Join("msgs", strconv.Itoa(n)+".blk") }

@@ -1,4 +1,4 @@
-package natsfiles
+package backups
 
 import (
 	"encoding/json"
@@ -9,41 +9,34 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/klauspost/compress/s2"
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats-server/v2/server/archive"
+	natsarchive "github.com/nats-io/nats-server/v2/server/archive"
+
+	"tavolo/pkg/eventlog"
+	"tavolo/pkg/storage/natsfiles"
 )
 
-// Message is one message of an event log's stream, as a client reads it from a server.
-type Message struct {
-	Seq     uint64
-	Time    time.Time
-	Subject string
-	// Header has the headers in NATS wire format, including the final empty line. It is nil if there are none.
-	Header []byte
-	Data   []byte
-}
-
-// EncodeLog backs up an event log that is on a remote server. It converts the stream's messages to the files of a
+// encodeLog backs up an event log that is on a remote server. It converts the stream's messages to the files of a
 // JetStream store, and calls put with the relative path and content of each file. configJSON is the stream's
 // configuration. An unfinished atomic batch at the end is omitted; lastSeq is the sequence of the last included
 // message.
 //
-// EncodeLog produces the files by restoring the messages into a temporary server, so the system's temporary directory
+// encodeLog produces the files by restoring the messages into a temporary server, so the system's temporary directory
 // needs space for one log. The same messages always give the same message files.
-func EncodeLog(
-	stream string, configJSON []byte, messages iter.Seq2[Message, error], put func(path string, content []byte) error,
+func encodeLog(
+	stream string, configJSON []byte, messages iter.Seq2[eventlog.Message, error],
+	put func(path string, content []byte) error,
 ) (lastSeq uint64, err error) {
 	config := &server.StreamConfig{}
 	if err := json.Unmarshal(configJSON, config); err != nil {
-		return 0, fmt.Errorf("natsfiles: decode configuration of %s: %w", stream, err)
+		return 0, fmt.Errorf("backup: decode configuration of %s: %w", stream, err)
 	}
 
 	dir, err := os.MkdirTemp("", "tavolo-log-")
 	if err != nil {
-		return 0, fmt.Errorf("natsfiles: create temporary store: %w", err)
+		return 0, fmt.Errorf("backup: create temporary store: %w", err)
 	}
 	defer os.RemoveAll(dir)
 
@@ -51,20 +44,17 @@ func EncodeLog(
 		return 0, err
 	}
 
-	folder := filepath.Join(dir, "jetstream", server.DEFAULT_GLOBAL_ACCOUNT, "streams", stream)
-	return copyLog(stream, folder, func(path string, content []byte) error {
-		return put(filepath.Join("jetstream", LogAccount, "streams", stream, path), content)
-	})
+	return natsfiles.CopyLog(filepath.Join(dir, "jetstream", server.DEFAULT_GLOBAL_ACCOUNT, "streams", stream), put)
 }
 
-func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2[Message, error]) error {
+func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2[eventlog.Message, error]) error {
 	const maxPayload = 8 << 20 // 8 MiB, the same limit as on the source server
 
 	tempServer, err := server.NewServer(&server.Options{
 		JetStream: true, StoreDir: dir, MaxPayload: maxPayload, DontListen: true, NoSigs: true, NoLog: true,
 	})
 	if err != nil {
-		return fmt.Errorf("natsfiles: create temporary server: %w", err)
+		return fmt.Errorf("backup: create temporary server: %w", err)
 	}
 	tempServer.Start()
 	defer tempServer.WaitForShutdown()
@@ -84,7 +74,7 @@ func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2
 		return writeErr
 	}
 	if err != nil {
-		return fmt.Errorf("natsfiles: restore snapshot of %s: %w", config.Name, err)
+		return fmt.Errorf("backup: restore snapshot of %s: %w", config.Name, err)
 	}
 
 	return nil
@@ -92,11 +82,11 @@ func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2
 
 // writeSnapshot writes the messages in JetStream's snapshot format: the state of an empty stream, then the messages,
 // then an empty entry as the terminator.
-func writeSnapshot(w io.Writer, messages iter.Seq2[Message, error]) error {
+func writeSnapshot(w io.Writer, messages iter.Seq2[eventlog.Message, error]) error {
 	compressor := s2.NewWriter(w, s2.WriterUncompressed(), s2.WriterConcurrency(1))
-	snapshot := archive.NewWriter(compressor)
-	writeEntry := func(msg Message, timestamp int64) error {
-		err := snapshot.WriteHeader(&archive.Header{
+	snapshot := natsarchive.NewWriter(compressor)
+	writeEntry := func(msg eventlog.Message, timestamp int64) error {
+		err := snapshot.WriteHeader(&natsarchive.Header{
 			Name: msg.Subject, Timestamp: timestamp, Sequence: msg.Seq,
 			HeaderSize: int64(len(msg.Header)), PayloadSize: int64(len(msg.Data)),
 		})
@@ -107,7 +97,7 @@ func writeSnapshot(w io.Writer, messages iter.Seq2[Message, error]) error {
 	}
 
 	const noTimestamp = 0
-	emptyState := Message{Subject: "state.json", Data: []byte(`{"first_seq":1}`)}
+	emptyState := eventlog.Message{Subject: "state.json", Data: []byte(`{"first_seq":1}`)}
 	if err := writeEntry(emptyState, noTimestamp); err != nil {
 		return err
 	}
@@ -121,5 +111,5 @@ func writeSnapshot(w io.Writer, messages iter.Seq2[Message, error]) error {
 		}
 	}
 
-	return errors.Join(writeEntry(Message{}, noTimestamp), snapshot.Close(), compressor.Close())
+	return errors.Join(writeEntry(eventlog.Message{}, noTimestamp), snapshot.Close(), compressor.Close())
 }
