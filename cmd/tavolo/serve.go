@@ -73,7 +73,7 @@ type serveCmd struct {
 }
 
 // Run starts the services and serves until ctx ends.
-func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
+func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if c.LogFormat == "json" {
 		t.UseJSON()
 	}
@@ -91,9 +91,10 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	if err := datadir.RefuseStandbyCopy(c.Data); err != nil {
 		return err
 	}
+	if err := monitor.RefuseUndecidedRestore(c.Data); err != nil {
+		return err
+	}
 
-	finish := backups.FirstStart{DataDir: c.Data, PublicURL: c.PublicURL, IsInstalled: isInstalledDir(c.Data)}.Decide(ctx, t)
-	defer func() { err = errors.Join(err, finish()) }()
 	options.CheckAddress(t, c.ConfirmAddress)
 	if backupDir := serviceVariable(c.Data, "TAVOLO_RECORD_BACKUP"); backupDir != "" {
 		options.CompareWithBackup = func(acceptLoss bool) error {

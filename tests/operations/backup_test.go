@@ -71,7 +71,7 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	writing.Wait()
 
 	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data"}
-	ExpectCommand(t, terminal.ExitRefused, "backup/folder-not-empty", append(restore, data)...)
+	ExpectCommand(t, terminal.ExitRefused, "backup/folder-not-empty", append(restore, data, "--replacement")...)
 	ExpectCommand(t, 0, "", append(restore, restored, "--drill")...)
 
 	if left, _ := filepath.Glob(restored + "*"); len(left) > 0 {
@@ -180,7 +180,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		t.Fatalf("damaged %d blocks of the log, %v; want at least one", blocks, err)
 	}
 
-	expectRefusal("backup/damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+	expectRefusal("backup/damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored, "--replacement")
 	if left, err := os.ReadDir(restored); err != nil || len(left) > 0 {
 		t.Errorf("a refused restore left %v, %v; want nothing", left, err)
 	}

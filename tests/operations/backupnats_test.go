@@ -104,7 +104,7 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	}
 
 	ExpectCommand(t, 0, "", append(restoreArgs, "--drill")...)
-	ExpectCommand(t, 0, "", restoreArgs...)
+	ExpectCommand(t, 0, "", append(restoreArgs, "--replacement=false")...)
 	ExpectCommand(t, 0, "Decisive", "roles", "--data", restored)
 
 	// A gateway on a machine of its own has no keys of names. Its backup counts after a drill with those of people.

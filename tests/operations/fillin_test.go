@@ -109,7 +109,7 @@ func TestRestore_FillsInButRevivesNoErasure(t *testing.T) {
 	second := group.backUpInto(record, keys)
 	dropLists(t, keys)
 
-	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data"}
+	restore := []string{"restore", "--from", record, "--keys-from", keys, "--replacement=false", "--data"}
 	newest := filepath.Join(t.TempDir(), "newest")
 	ExpectCommand(t, 0, "files 1, accounts 3", append(restore, newest)...)
 	if found, err := inventory.Take(t.Context(), newest); err != nil || len(found.Gaps) > 0 {

@@ -532,7 +532,7 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 
 	// The sequences of slips compare what a restore shows. Here the keys must be gone too.
 	restored := &canary{t: t, data: filepath.Join(dir, "restored"), planted: group.planted, pseudonym: group.pseudonym}
-	ExpectCommand(t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored.data)
+	ExpectCommand(t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored.data, "--replacement=false")
 	_, restored.base = Serve(t, "--data", restored.data, "--listen", "127.0.0.1:0")
 	restored.operator = OperatorClient(t, restored.data)
 	restored.waitUntilForgotten()

@@ -72,5 +72,5 @@ func TestBackup_DeletesOldKeysButNoRecord(t *testing.T) {
 		t.Errorf("keys of 36 days kept: %t, of 34 days: %t; want only the latter", has(keys, old), has(keys, recent))
 	}
 	ExpectCommand(t, 0, "are a test copy",
-		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--backup", old)
+		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--backup", old, "--replacement=false")
 }

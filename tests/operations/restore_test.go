@@ -124,7 +124,7 @@ func TestRestore_TestCopyTakesOverOnlyOnRequest(t *testing.T) {
 
 	names, _ := backupstore.Read(record).Names()
 	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data", restored}
-	ExpectCommand(t, 0, "are a test copy", append(restore, "--backup", names[0])...)
+	ExpectCommand(t, 0, "are a test copy", append(restore, "--backup", names[0], "--replacement=false")...)
 	ExpectCommand(t, terminal.ExitFailed, "are a test copy", "doctor", "--data", restored)
 	ExpectCommand(t, 0, "", append(restore, "--drill")...)
 
@@ -274,5 +274,5 @@ func TestRestore_RefusesBackupWithoutRecord(t *testing.T) {
 	}
 
 	ExpectCommand(t, terminal.ExitRefused, "backup/without-record",
-		"restore", "--from", record, "--keys-from", keys, "--data", restored)
+		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--replacement")
 }

@@ -69,7 +69,8 @@ func (o *operation) judgeBackup(chosen savedBackup) {
 // restoreElsewhere restores a backup on an empty machine, and starts it under an address of its own.
 func (o *operation) restoreElsewhere(chosen savedBackup) (*host, *runningMeeting) {
 	empty := installOne(o.t, o.program)[0]
-	empty.expect(0, "Restored", "restore", "--from", o.recordDir, "--keys-from", o.keysDir, "--backup", chosen.name)
+	empty.expect(0, "Restored", "restore", "--from", o.recordDir, "--keys-from", o.keysDir, "--backup", chosen.name,
+		"--replacement=false")
 	empty.settings = append(empty.settings, loopbackWebhooks)
 	empty.front.start().await(readyText)
 

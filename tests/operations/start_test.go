@@ -56,6 +56,6 @@ func TestStart_RefusesDataOfNewerVersion(t *testing.T) {
 	ExpectCommand(t, 0, "", "backup", "--data", data, "--to", record, "--keys-to", keys)
 	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data", restored}
 	ExpectCommand(t, terminal.ExitRefused, "folder/newer-version", append(restore, "--drill")...)
-	ExpectCommand(t, 0, "", append(restore, "--backup", before)...)
+	ExpectCommand(t, 0, "", append(restore, "--backup", before, "--replacement=false")...)
 	ExpectCommand(t, 0, "", "roles", "--data", restored)
 }

@@ -104,7 +104,7 @@ func TestCitation_KeepsItsBytes(t *testing.T) {
 
 	server.Stop()
 	ExpectCommand(t, 0, "", "backup", "--data", data, "--to", record, "--keys-to", keys)
-	ExpectCommand(t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+	ExpectCommand(t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored, "--replacement=false")
 	expectUnchanged("a restore", StartServer(t, node.Options{Dir: restored, Limits: WithoutRateLimits()}).Operator())
 }
 

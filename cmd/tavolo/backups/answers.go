@@ -130,7 +130,7 @@ func (r Restore) reportAnswers(t *terminal.Terminal, staged *filler) {
 		switch {
 		case r.workspace != "" && !r.hasQuestionnaire(path.Base(folder)):
 			t.Warn("cli/restore-answers-later", "questionnaire", folder, "n", answers.Opened+lost)
-		case monitor.IsTestCopy(dir) && !r.isUndecided:
+		case monitor.IsTestCopy(dir):
 			_ = t.Say("cli/restore-answers-test-copy", "questionnaire", folder)
 		case !isInPlace && staged.mayHaveClosed(folder):
 			t.Warn("cli/restore-answers-may-have-closed", "questionnaire", folder)

@@ -36,7 +36,7 @@ type Restore struct {
 	// WithoutAnswers omits the anonymous answers to open questionnaires.
 	WithoutAnswers bool
 	// Replacement confirms that the restored data replace the original, and TestCopy that they do not. Without either,
-	// the operator at a terminal decides, or else the first start.
+	// the operator at a terminal decides, and a script is refused.
 	Replacement, TestCopy bool
 	// IsInstalled is set if the destination is the data folder of the installed systemd service.
 	IsInstalled bool
@@ -52,8 +52,6 @@ type Restore struct {
 	replacedFolder string
 	// keepsTestErasures is set if the operator has said that the erasures in the present test copy were meant.
 	keepsTestErasures bool
-	// isUndecided is set if the first start decides, and isInOriginalDir if it may take over without a public address.
-	isUndecided, isInOriginalDir bool
 }
 
 // Run restores the backup. It extracts and verifies the backup in a staging folder before it changes anything else. An
@@ -74,7 +72,10 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	if err != nil {
 		return err
 	}
-	if t.CanAsk() && !r.Replacement && !r.TestCopy {
+	if !r.Replacement && !r.TestCopy {
+		if !t.CanAsk() {
+			return decider.Refuse("backup/replacement-unstated")
+		}
 		if r.Replacement, err = t.Confirm(ctx, "cli/restore-ask-replacement"); err != nil {
 			return err
 		}
@@ -101,11 +102,6 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	staged, err := r.stage(ctx, backups)
 	if err != nil {
 		return err
-	}
-
-	r.isUndecided = r.leavesDecisionToStart(t, data)
-	if r.isUndecided && !monitor.HasPublicHome(staged.dir) {
-		r.isInOriginalDir = r.IsInstalled || r.hasOriginalCheckpoints(staged.dir)
 	}
 
 	home := monitor.ReadHome(staged.dir)
@@ -186,11 +182,8 @@ func (r Restore) noteRestore(backups *sources, home string, former monitor.Forme
 		err = errors.Join(err, monitor.WriteHome(serviceDir, home))
 	}
 
-	switch {
-	case r.Replacement:
+	if r.Replacement {
 		return errors.Join(err, r.takeOverDirs(takeover{keys: backups.keys[0], newest: backups.newest, former: former}))
-	case r.isUndecided && err == nil:
-		return r.noteUndecided(restored, former)
 	}
 	return err
 }
@@ -218,8 +211,7 @@ func (r Restore) reportSuccess(t *terminal.Terminal, staged *filler) {
 	if r.Replacement {
 		_ = t.Say("cli/restore-is-replacement")
 	} else {
-		// A script that was written before --replacement existed may discard everything but errors.
-		_, _ = fmt.Fprintln(t.Err, terminal.Explain(monitor.TestCopyWarning(r.statusDir())))
+		_, _ = fmt.Fprintln(t.Err, terminal.Explain(decider.Refuse("upkeep/test-copy")))
 	}
 }
 
@@ -335,8 +327,6 @@ func (r Restore) start(ctx context.Context, t *terminal.Terminal) error {
 		return t.Say("cli/restore-start-installed")
 	case r.NATS != "":
 		return t.Say("cli/restore-start-services")
-	case r.isUndecided && monitor.HasPublicHome(r.DataDir):
-		return t.Say("cli/restore-next-step-decides", "arguments", datadir.ShellQuote(r.DataDir))
 	}
 	return t.Say("cli/restore-next-step", "arguments", datadir.ShellQuote(r.DataDir))
 }

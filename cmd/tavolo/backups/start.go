@@ -49,35 +49,24 @@ func CheckStart(ctx context.Context, dataDir, backupDir string, acceptLoss bool)
 	return restored.Write(dataDir)
 }
 
+// newestBackup finds none if the disk does not respond within listTimeout.
 func newestBackup(ctx context.Context, dir string) (newest backupstore.List, found bool) {
-	lists, _ := awaitBackupDisk(ctx, dir, func() ([]backupstore.List, error) {
-		lists, _, _ := backupstore.Read(dir).ReadableLists()
-		return backupsOfKind(dir, lists, kindData)
-	})
-	if len(lists) == 0 {
-		return backupstore.List{}, false
-	}
-	return lists[0], true
-}
-
-// awaitBackupDisk abandons read after listTimeout, so read must write nothing.
-func awaitBackupDisk[T any](ctx context.Context, dir string, read func() (T, error)) (T, error) {
-	var result, none T
-	done := make(chan error, 1)
+	result := make(chan []backupstore.List, 1)
 	go func() {
-		var err error
-		result, err = read()
-		done <- err
+		lists, _, _ := backupstore.Read(dir).ReadableLists()
+		lists, _ = backupsOfKind(dir, lists, kindData)
+		result <- lists
 	}()
 
 	select {
-	case err := <-done:
-		return result, err
+	case lists := <-result:
+		if len(lists) > 0 {
+			return lists[0], true
+		}
 	case <-time.After(listTimeout):
-		return none, decider.Refuse("upkeep/backup-gone", "folder", dir)
 	case <-ctx.Done():
-		return none, ctx.Err()
 	}
+	return backupstore.List{}, false
 }
 
 // isOwnBackup spares the usual start a second reading of the log. A folder that made the backup has checkpoints that are

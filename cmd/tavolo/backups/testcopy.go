@@ -16,8 +16,8 @@ import (
 	"tavolo/pkg/privacy/erasurelist"
 )
 
-// A restored folder is a test copy until the operator, or the first start after a script's restore, decides that it
-// replaces the original. No later start changes that, because a copy may run under the original's address.
+// A restored folder is a test copy until the operator says that it replaces the original. No start changes that, because
+// a copy may run under the original's address.
 
 const testCopyAddressPrefix = "test copy of "
 
@@ -86,7 +86,7 @@ func (r Restore) TakeOver(ctx context.Context, t *terminal.Terminal) (err error)
 	}
 
 	restored := monitor.ReadRestored(r.statusDir())
-	if r.isOriginal() { // the gateway's first start has taken over, and that of a separate service has not
+	if r.isOriginal() { // the gateway's folder has taken over, and that of a separate service has not
 		restored.Newest = monitor.ReadBackupFolders(r.statusDir()).Newest
 	}
 	plan, err := r.planTakeover(restored)
@@ -102,7 +102,7 @@ func (r Restore) TakeOver(ctx context.Context, t *terminal.Terminal) (err error)
 	}
 
 	_ = t.Say("cli/restore-is-replacement")
-	return errors.Join(monitor.UndecidedFile.Remove(r.statusDir()), r.start(ctx, t))
+	return r.start(ctx, t)
 }
 
 // takeover is what a replacement inherits: the newest backups in the folders of the restore, and the former folders.
@@ -134,7 +134,7 @@ func (r Restore) planTakeover(restored monitor.Restored) (takeover, error) {
 
 func (r Restore) takeOverDirs(plan takeover) error {
 	for _, dir := range r.Dirs() {
-		if err := r.takeOverDir(plan, dir, r.addressedServicesIn(dir)); err != nil {
+		if err := r.takeOverDir(plan, dir); err != nil {
 			return err
 		}
 	}
@@ -142,8 +142,8 @@ func (r Restore) takeOverDirs(plan takeover) error {
 }
 
 // takeOverDir removes the mark of a test copy last, so that an interrupted takeover can be repeated.
-func (r Restore) takeOverDir(plan takeover, dir string, services []string) (err error) {
-	hasStatusPage, hasErasureList := slices.Contains(services, bus.Gateway), slices.Contains(services, bus.People)
+func (r Restore) takeOverDir(plan takeover, dir string) (err error) {
+	hasStatusPage, hasErasureList := dir == r.DirOf(bus.Gateway), dir == r.DirOf(bus.People)
 	if plan.keys.hasDecryptionKeys() && (hasStatusPage || hasErasureList) {
 		err = monitor.NoteBackupFolders(dir, r.DataBackupDir, r.KeysDir, plan.newest.Name)
 	}

@@ -82,9 +82,8 @@ func checkSpace(check, dir string) []health.Matter {
 }
 
 func (m *Monitor) checkHome(settings Settings) []health.Matter {
-	dirs := m.dataDirs()
-	if i := slices.IndexFunc(dirs, IsTestCopy); i >= 0 {
-		return problem("address", TestCopyWarning(dirs[i]))
+	if slices.ContainsFunc(m.dataDirs(), IsTestCopy) {
+		return problem("address", decider.Refuse("upkeep/test-copy"))
 	}
 	if !IsAway(m.Dir) {
 		return nil

@@ -3,9 +3,10 @@ package monitor
 import (
 	"cmp"
 	"net/url"
+	"path/filepath"
 	"strings"
 
-	"tavolo/pkg/bus"
+	"tavolo/pkg/domain/decider"
 )
 
 // A copy of a data folder has the original's e-mail addresses, webhooks and signing keys. Its public address is the one
@@ -13,9 +14,6 @@ import (
 
 // noPublicAddress is the address of an installation without --public-url.
 const noPublicAddress = "localhost"
-
-// AddressedServices are the services that know the public address, and that send anything to other machines.
-var AddressedServices = []string{bus.Gateway, bus.People, bus.Feeds}
 
 // Address returns the host of a URL, with its port unless that is a default one. It also accepts a bare host.
 func Address(publicURL string) string {
@@ -30,9 +28,6 @@ func Address(publicURL string) string {
 func ReadHome(dataDir string) string {
 	return cmp.Or(HomeFile.read(dataDir), Address(ReadSettings(dataDir).UsedURL))
 }
-
-// HasPublicHome reports whether a data folder ever ran under a public address.
-func HasPublicHome(dataDir string) bool { return ReadHome(dataDir) != noPublicAddress }
 
 // WriteHome stores the address under which a data folder may send.
 func WriteHome(dataDir, address string) error {
@@ -54,6 +49,15 @@ func NextHome(home, publicURL, confirmedURL string) string {
 
 // IsTestCopy reports whether a restore filled a data folder without replacing the original. It has no home.
 func IsTestCopy(dataDir string) bool { return TestCopy.read(dataDir) != "" }
+
+// RefuseUndecidedRestore fails with folder/restore-undecided if an earlier version left it to the first start whether a
+// folder replaces the original. The start of a test copy would cancel the open questionnaires without names.
+func RefuseUndecidedRestore(dataDir string) error {
+	if IsTestCopy(dataDir) && undecidedFile.read(dataDir) != "" {
+		return decider.Refuse("folder/restore-undecided", "file", filepath.Join(dataDir, StatusFolder, string(undecidedFile)))
+	}
+	return nil
+}
 
 // IsAway reports whether a data folder is a test copy, or last ran under an address other than its home.
 func IsAway(dataDir string) bool {

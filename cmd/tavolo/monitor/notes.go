@@ -52,8 +52,8 @@ const (
 	restoredFile StatusFile = "restored"
 	// departmentsFile holds the RestoredDepartments, as JSON.
 	departmentsFile StatusFile = "restored-departments"
-	// UndecidedFile holds an UndecidedRestore, as JSON.
-	UndecidedFile StatusFile = "undecided-restore"
+	// undecidedFile marks a restore without --replacement, by 2.0.0 or earlier, on which no server has started.
+	undecidedFile StatusFile = "undecided-restore"
 	// freeSpaceFile names the file that lists the free disk space of recent days.
 	freeSpaceFile StatusFile = "disk"
 	// sentAlerts holds when each problem was last e-mailed to the operator.

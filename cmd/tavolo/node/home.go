@@ -35,12 +35,3 @@ func (o Options) saveHome() {
 		o.Logger.Warn("serve: failed to save the address of this installation", "error", err)
 	}
 }
-
-func (o Options) noteStart() {
-	if o.Dir == "" || o.Temporary {
-		return
-	}
-	if err := monitor.NoteStart(o.Dir); err != nil {
-		o.Logger.Warn("serve: failed to note whether the data folder is a test copy", "error", err)
-	}
-}

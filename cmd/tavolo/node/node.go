@@ -76,7 +76,6 @@ func Start(ctx context.Context, options Options) (*Node, error) {
 		options.saveLastRun() // save now, so that a quick restart does not ask to confirm the date again
 		n.runInBackground(options.saveLastRunRegularly)
 	}
-	options.noteStart()
 	if n.disk != nil {
 		n.runInBackground(n.disk.Watch)
 		n.runPeriodically(logFilesInterval, n.logFiles.look)
