@@ -16,18 +16,16 @@ const (
 	Table3    = "table3"
 )
 
-// CitedDecisions returns the table "decisions" as a citation has it.
-func (e *Evaluation) CitedDecisions() Table {
-	return citedColumns(decisionsTable(e.rolesTable(evidence.IsUserGroup)))
-}
-
 // CitedTable3 returns the table "table3" as a citation has it.
 func CitedTable3(response *apiv1.GetTable3Response) Table {
 	return (&Evaluation{Table3: response}).surveyComparisonTable()
 }
 
-// citedColumns leaves out the department's name and the later course of a decision, of which the label is enough.
-func citedColumns(decisions Table) Table {
+// CitedDecisions returns the table "decisions" as a citation has it. It leaves out the department's name and the later
+// course of a decision, of which the label is enough.
+func (e *Evaluation) CitedDecisions() Table {
+	decisions := decisionsTable(e.rolesTable(evidence.IsUserGroup))
+
 	var indexes []int
 	for i := range decisions.columnIndex("session_kind") + 1 {
 		indexes = append(indexes, i)

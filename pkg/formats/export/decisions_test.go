@@ -67,14 +67,13 @@ func TestCitedDecisionsKeepTheirColumns(t *testing.T) {
 		broad_can_prevent broad_can_decide broad_prevent broad_initiate session_kind matter matter_assumed label`)
 
 	e := emptyEvaluation()
-	e.KnownAt = timestamppb.New(testTime)
 	e.Roles.Decisions = []*apiv1.DecisionRoles{{
-		ClosedAt: e.KnownAt,
+		ClosedAt: timestamppb.New(testTime),
 		Roles:    []*apiv1.Judgement{{Who: "users:strict", Role: "none", RoleAtDecision: "none", Reason: "absent"}},
 	}}
 
 	var file strings.Builder
-	if err := (export.CSV{}).Write(&file, &e.DocumentOf("decisions").Tables[0]); err != nil {
+	if err := (export.CSV{}).Write(&file, new(e.CitedDecisions())); err != nil {
 		t.Fatal(err)
 	}
 
@@ -137,12 +136,18 @@ func TestFilesSayWhatCameOfARequest(t *testing.T) {
 	}
 }
 
-func TestDecisionsEndWithTheNameUnlessCited(t *testing.T) {
+func TestDecisionsHaveTheSameColumnsWithKnownAt(t *testing.T) {
 	t.Parallel()
 
-	for want, knownAt := range map[string]*timestamppb.Timestamp{"name": nil, "label": timestamppb.Now()} {
+	columnNames := func(knownAt *timestamppb.Timestamp) (names []string) {
 		e := &export.Evaluation{Roles: &apiv1.ListRolesResponse{}, KnownAt: knownAt}
-		columns := e.DocumentOf("decisions").Tables[0].Columns
-		assertEqual(t, "last column", columns[len(columns)-1].Name, want)
+		for _, column := range e.DocumentOf("decisions").Tables[0].Columns {
+			names = append(names, column.Name)
+		}
+		return names
 	}
+
+	today := columnNames(nil)
+	assertEqual(t, "last column", today[len(today)-1], "name")
+	assertEqual(t, "columns with knownAt", columnNames(timestamppb.New(testTime)), today)
 }

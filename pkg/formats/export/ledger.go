@@ -101,20 +101,15 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		document.Tables = append(document.Tables, e.receivedTable())
 	}
 
-	if tableName == "decisions" && e.KnownAt != nil { // programs of version 1 read such a file by position
-		document.Tables[0] = citedColumns(document.Tables[0])
-	}
-
 	for i := range document.Tables {
 		e.addDepartmentNames(&document.Tables[i])
 	}
 	return document
 }
 
-// addDepartmentNames ends the four main tables with the department's name, unless the table has a citation's columns.
+// addDepartmentNames ends the four main tables with the department's name.
 func (e *Evaluation) addDepartmentNames(table *Table) {
-	hasCitedColumns := table.Name == "decisions" && e.KnownAt != nil
-	if hasCitedColumns || !slices.Contains([]string{"decisions", marksName, "matters", "visits"}, table.Name) {
+	if !slices.Contains([]string{"decisions", marksName, "matters", "visits"}, table.Name) {
 		return
 	}
 
