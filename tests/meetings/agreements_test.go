@@ -269,10 +269,8 @@ func TestEarlierRecordFollowsTodaysRules(t *testing.T) {
 	instant := testclock.Now().UTC().Truncate(time.Second).Add(time.Second)
 
 	at := instant.Format(time.RFC3339)
-	for _, version := range []string{"", "&figures=5"} {
-		query := "?asOf=" + at + "&knownAt=" + at + version
-		operator.ExpectPage("/v1/workspaces/"+DSM+"/export/roles.csv"+query, nil, http.StatusOK, "only_side_present")
-	}
+	query := "?asOf=" + at + "&knownAt=" + at
+	operator.ExpectPage("/v1/workspaces/"+DSM+"/export/roles.csv"+query, nil, http.StatusOK, "only_side_present")
 
 	request := &apiv1.ListRolesRequest{Workspace: DSM, KnownAt: timestamppb.New(instant)}
 	if got := MustCallAs[apiv1.ListRolesResponse](operator, request).Rules; got != "roles/5" {

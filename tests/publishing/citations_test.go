@@ -229,7 +229,9 @@ func TestCitation_OfVersion1SaysItIsRecomputed(t *testing.T) {
 	for _, page := range []string{"/w/dsm/audit?", "/w/dsm/report?", "/table3?"} {
 		evaluator.ExpectPage(page+times+"&figures=5", nil, http.StatusOK, "can differ from those that were cited")
 	}
-	for _, file := range []string{"/v1/workspaces/dsm/export/decisions.csv?", "/v1/export/table3.csv?place=nation&"} {
+	for _, file := range []string{
+		"/v1/workspaces/dsm/export/decisions.csv?", "/v1/workspaces/dsm/report.odt?", "/v1/export/table3.csv?place=nation&",
+	} {
 		evaluator.ExpectPage(file+times+"&figures=5", nil, http.StatusBadRequest, "gateway/earlier-figures")
 		evaluator.ExpectPage(file+times, nil, http.StatusOK)
 	}

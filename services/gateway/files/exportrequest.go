@@ -11,7 +11,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/formats/export"
 	"tavolo/pkg/readmodel/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -22,6 +21,10 @@ import (
 // The result is a filter for the "role ledger", which lists who had which role in each decision.
 func ParseExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	parameters := r.URL.Query()
+	if parameters.Has("figures") { // printed citations of version 1 have it, and their readers need to know what to do
+		return nil, decider.Refuse("gateway/earlier-figures")
+	}
+
 	for name, values := range parameters {
 		if !slices.Contains(exportParameters, name) {
 			return nil, unknownParameter(exportParameters)
@@ -29,10 +32,6 @@ func ParseExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 		if len(values) != 1 {
 			return nil, badParameter(name)
 		}
-	}
-
-	if err := checkFiguresVersion(parameters.Get("figures"), r.PathValue("file")); err != nil {
-		return nil, err
 	}
 
 	period, err := parsePeriod(parameters)
@@ -62,21 +61,7 @@ func ParseExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 
 // exportParameters lists the parameters that files and reports accept.
 var exportParameters = []string{
-	"from", "to", "asOf", "knownAt", "who", "initiative", "scope", "area", "stage", "kind", "origin",
-	"figures", "lang",
-}
-
-// checkFiguresVersion reads the parameter "figures", with which version 1 named its rules. Version 5 has today's rules
-// for all files but those of its citations, which promised bytes that no longer exist and must not get others.
-func checkFiguresVersion(version, file string) error {
-	wasCited := file == export.Decisions+".csv" || file == export.Table3+".csv"
-	switch {
-	case version == "" || version == "5" && !wasCited:
-		return nil
-	case slices.Contains([]string{"1", "2", "3", "4", "5"}, version):
-		return decider.Refuse("gateway/earlier-figures")
-	}
-	return badParameter("figures")
+	"from", "to", "asOf", "knownAt", "who", "initiative", "scope", "area", "stage", "kind", "origin", "lang",
 }
 
 // parsePeriod parses the parameters that select the time range of an export or a report.
@@ -126,7 +111,7 @@ func WithoutParameters(r *http.Request, names ...string) *http.Request {
 
 // WithOnlyFilters returns a copy of a request without the query parameters that are empty, or that select no figures.
 func WithOnlyFilters(r *http.Request) *http.Request {
-	others := []string{"lang", "figures"}
+	others := []string{"lang"}
 	for name, values := range r.URL.Query() {
 		if values[0] == "" || !slices.Contains(exportParameters, name) {
 			others = append(others, name)

@@ -44,10 +44,9 @@ func TestExportRequest_RefusesEarlierFiguresAndSpellings(t *testing.T) {
 	t.Parallel()
 
 	for query, want := range map[string]string{
-		"knownAt=2026-07-02&figures=5": "",
-		"knownAt=2026-07-02&figures=4": "gateway/earlier-figures",
+		"knownAt=2026-07-02&figures=5": "gateway/earlier-figures",
+		"knownAt=2026-07-02":           "",
 		"figures=1":                    "gateway/earlier-figures",
-		"knownAt=2026-07-02&figures=6": "gateway/bad-parameter",
 		"known_at=2026-07-02":          "gateway/unknown-parameter",
 		"as_of=2026-07-02":             "gateway/unknown-parameter",
 	} {
