@@ -103,7 +103,7 @@ func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 
 	due := forms.Field{Label: s.Say("page/task-when"), Hint: s.Say("page/task-when-hint"), Value: input.Time}
 	form.Details = append(form.Details,
-		forms.ExtraField{Name: "when", Type: "date", Field: due}, forms.InitialField(input.Initial))
+		forms.ExtraField{Name: "when", Type: "date", Field: due}, forms.InitialField(cmp.Or(input.Initial, initial.Encode())))
 
 	return form
 }
@@ -111,11 +111,6 @@ func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 // saveTaskCommand compares the form with what it showed, not with the task, which others may have changed since.
 func (s pageState) saveTaskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
 	text, people := usertext.Line(form.Text), strings.Fields(form.Subject)
-	initial, err := url.ParseQuery(form.Initial)
-	if err != nil || form.Initial == "" { // a form of an earlier version
-		initial = url.Values{"text": {task.Text}, "who": doc.TaskPeople(task), "when": {task.Due}}
-	}
-
 	if task.Number == 0 {
 		take := &commandv1.TakeTask{
 			Workspace: s.Workspace, Initiative: s.groupID, Text: rpc.ClearText(text), Due: form.Time,
@@ -125,6 +120,11 @@ func (s pageState) saveTaskCommand(task *apiv1.TaskView, form forms.Submission) 
 			take.Participant, take.Others = people[0], people[1:]
 		}
 		return take
+	}
+
+	initial, err := url.ParseQuery(form.Initial)
+	if err != nil || form.Initial == "" {
+		return nil
 	}
 
 	change := &commandv1.ChangeTask{Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number}
