@@ -8,7 +8,7 @@ import { daysLeft, now, timeIn } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
 import { readNotes, writeNotes } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { everythingStored, holdDisk, leaveAsReleased, leftByReleased, storedWith } from "./stored.mjs";
+import { everythingStored, holdDisk, leaveAsReleased, storedWith } from "./stored.mjs";
 import { becomes, open, read, startBrowser, startLaptop, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const trip = "Gita di primavera";
@@ -114,29 +114,6 @@ test("Two private tabs share what waits, and warn", async (t) => {
   await inspect(first, "it");
   await reconnect(writer);
   await recorded(meeting, "Uno.\nDue.");
-});
-
-test("A released tab keeps entries until Tavolo answers", async (t) => {
-  const writer = await facilitator(t, "Lia");
-  const meeting = await committee.hold([trip]);
-  const released = await tabWithoutClient(writer);
-  const page = await meeting.show(writer);
-
-  const { session, items } = meeting;
-  const text = "Dalla scheda vecchia.";
-  const request = { workspace, session, item: items[0], edits: [{ paragraph: "p1", text: { clear: text } }] };
-  const command = { id: "019aa000-0000-7000-8000-000000000801", name: "SessionService/TakeNotes", request };
-  const key = `tavolo-outbox:${writer.account}`;
-  await page.route(/GetMe/, (route) => route.abort());
-  await Promise.all([
-    page.waitForEvent("requestfailed", (failed) => failed.url().endsWith("GetMe")),
-    leaveAsReleased(released, key, [{ ...command, about: `entry:${session}`, text, failed: true }]),
-  ]);
-  assert.match(await leftByReleased(released, key), /scheda vecchia/);
-
-  await page.unroute(/GetMe/);
-  await recorded(meeting, text);
-  await becomes(() => leftByReleased(released, key), null);
 });
 
 // withDrafts opens a page on a device that has a draft and a past meeting of a released client.

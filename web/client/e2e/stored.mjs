@@ -84,11 +84,9 @@ export const leaveInStore = (page, key, value) =>
     [key, JSON.stringify(value)],
   );
 
-// leaveAsReleased stores a value where a released client does, and leftByReleased reads it there.
+// leaveAsReleased stores a value where a released client does.
 export const leaveAsReleased = (page, key, value) =>
   page.evaluate((item) => localStorage.setItem(...item), [key, JSON.stringify(value)]);
-
-export const leftByReleased = (page, key) => page.evaluate((name) => localStorage.getItem(name), key);
 
 // forgetStored leaves the screen, because an open page remembers what was stored.
 export async function forgetStored(page) {

@@ -205,8 +205,7 @@ test("What the client of c6e25ef3 left arrives whole, and that client never come
   const { items, tasks } = await meeting.view();
   assert.deepEqual([items[0].decisions[0].summary.wording, tasks[0].text], [lake, "Chiedere i prezzi"]);
 
-  // A tab of the old version that is still open stores its copy again.
-  await page.evaluate(keepReleasedCopy, released);
+  // The old worker's script is gone from the server, so only the new client can remove that worker.
   await holds(page, async () => (await navigator.serviceWorker.getRegistrations()).length === 1);
   assert.equal(await headingOffline(path), "Incontro di febbraio");
   assert.match(await readNotes(page, trip), /^Ada propone il lago\./);

@@ -25,12 +25,11 @@ var Routes = []site.Route{
 	{Path: "/app.webmanifest", Kind: site.FileRoute, Get: serveManifest},
 	{Path: "/pages.css", Kind: site.AssetRoute, Get: func(r *site.Request) error { return r.Redirect(client.FrameStyle()) }},
 	assetRoute("pages.js", "text/javascript; charset=utf-8"),
-	assetRoute("worker.js", "text/javascript; charset=utf-8"),          // shows push messages, and meetings without a connection
-	assetRoute("notebook-worker.js", "text/javascript; charset=utf-8"), // retires the worker of earlier versions
-	assetRoute("icon.png", "image/png"),                                // for the home screen; without one, iOS uses a screenshot
+	assetRoute("worker.js", "text/javascript; charset=utf-8"), // shows push messages, and meetings without a connection
+	assetRoute("icon.png", "image/png"),                       // for the home screen; without one, iOS uses a screenshot
 }
 
-//go:embed pages.js worker.js notebook-worker.js icon.png
+//go:embed pages.js worker.js icon.png
 var assets embed.FS
 
 func assetRoute(name, contentType string) site.Route {

@@ -4,7 +4,7 @@
 import { computed, effect } from "@preact/signals";
 import { type Command, type Commands, tell } from "../api";
 import { state } from "../live";
-import { me, recognise } from "../me";
+import { me } from "../me";
 import { mustStay } from "../renew";
 import { uuid } from "../uuid";
 import { type Deliver, type Delivery, type Lock, Outbox } from "./outbox/box";
@@ -20,11 +20,10 @@ import {
   thisMoment,
   toLost,
 } from "./outbox/unsent";
-import { keysIn, outboxPrefix } from "./store/keys";
+import { outboxPrefix } from "./store/keys";
 import { openStore, store } from "./store/page";
 import { isSecret } from "./store/secrets";
 import { unlessSlow } from "./store/store";
-import { transfer } from "./store/transfer";
 
 export { type Delivery, type Outbox, type Unsent, isBallot, isLost, isSecret, isWaiting };
 
@@ -114,7 +113,7 @@ export const unsent = (): Unsent[] => outbox().unsent.value.filter((u) => u.stat
 export const whyWaiting = (u: Pick<Unsent, "why"> | undefined): "web/unsent-no-room" | undefined =>
   u?.why === "eventlog/no-room" ? "web/unsent-no-room" : undefined;
 
-// markReleased precedes every round, because a tab of an earlier version can add entries at any time.
+// markReleased precedes every round, because no note of an earlier version may be sent with unmarked names.
 async function markReleased(): Promise<void> {
   const names = (await globalThis.caches?.keys()) ?? [];
   if (names.some((name) => name.startsWith("notebook-2")))
@@ -131,22 +130,8 @@ export function startOutbox(): void {
   addEventListener("online", flush);
   watchSecrets();
 
-  // An open tab of a released client shows its entries only while they are in localStorage. So they move here only when
-  // this tab is in front and can send them.
-  let hasReleased = false;
-  addEventListener("storage", ({ key }) => {
-    if (key?.startsWith(outboxPrefix)) hasReleased = keysIn("localStorage", outboxPrefix).length > 0;
-  });
-  const takeReleased = async () => {
-    await recognise();
-    hasReleased = false;
-    await transfer(store, outboxPrefix);
-    await flush();
-  };
-
   // After a restart a whole room has something waiting, and must not retry at the same moment.
   const retry = () => {
-    if (hasReleased && !document.hidden) takeReleased().catch(() => {});
     if (me.value?.account) outbox().retry();
     setTimeout(retry, retryEvery * (0.5 + Math.random()));
   };
