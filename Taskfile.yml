@@ -13,8 +13,8 @@ vars:
   # Packages are built with the Go that go.mod names, also where GOTOOLCHAIN=local keeps daily builds on the installed one.
   RELEASE_GO: GOTOOLCHAIN=$(sed -n 's/^toolchain //p' go.mod)
   BIOME: npx --yes --package=@biomejs/biome@2.6.13 biome
-  # It reads the sources with a TypeScript of its own, because it cannot use the client's version 7.
-  DEPCRUISE: npx --yes --package=dependency-cruiser@18.9.1 --package=typescript@5.9.3 depcruise
+  # It needs a TypeScript of its own. With the client's version it finds no compiler under npx, and checks no file.
+  DEPCRUISE: npx --yes --package=dependency-cruiser@18.9.1 --package=typescript@6.0.3 depcruise
 
 # With the same flags for every Go command, the program, the checks and the tests share what was compiled. They leave out
 # debugging data, except in the standard library: `go tool` has compiled that for task, and any flag would compile it again.
