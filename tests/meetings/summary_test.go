@@ -61,10 +61,10 @@ var summaryEndings = [][]string{
 	{"awaiting_management", "unsent", "ratified", "late"},
 	{"refused", "refused", "ratified", "refuse"},
 	{"replaced", "replaced", "replace"},
-	{"reversed", "reversed", "ratified", "confirm", "differ"},
+	{"reversed", "reversed", "differ"},
 	{"done", "done", "late", "do"},
 	{"not_done", "not_done", "decline"},
-	{"in_progress", "in_progress", "explain"},
+	{"in_progress", "in_progress", "late", "explain"},
 	{"no_decision", "no_decision", "defer"},
 	{"struck", "struck", "strike"},
 	{"done", "done", "agreed", "late", "do"},
@@ -205,7 +205,9 @@ func (l *decisionLife) followUp(step string) {
 	case "correct":
 		l.correct()
 	case "refuse":
-		l.send(&commandv1.AnswerConfirmation{Decision: summaryDecision, Reason: ClearText("Motivo")})
+		l.send(&commandv1.AnswerConfirmation{
+			Decision: summaryDecision, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO, Reason: ClearText("Motivo"),
+		})
 	}
 }
 

@@ -69,8 +69,8 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 	expectNoName(t, "visitor", map[string]string{"the invitation": invited.String()}, inOtherTexts)
 
 	record.send("facilitator",
-		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[0]},
-		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[3], Confirmed: true},
+		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[0], Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO},
+		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[3], Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES},
 		&commandv1.CloseSession{Session: exchangeSession},
 		&commandv1.CorrectAttendance{Session: exchangeSession, Present: []string{record.idOf[consenting]}},
 	)

@@ -110,7 +110,7 @@ func latestStages(vote *decision.State) []followup.Stage {
 		return []followup.Stage{progress}
 	case reply == followup.StepPassedOn:
 		return []followup.Stage{followup.PassedOn, followup.Unanswered}
-	case reply == 0 && vote.Request() != nil: // RecordAct can call advice done without an answer
+	case reply == 0 && vote.Request() != nil: // an older act can call advice done without an answer
 		return []followup.Stage{followup.Unsent, followup.Waiting, followup.Unanswered, progress}
 	case progress != "":
 		return []followup.Stage{progress}
@@ -146,7 +146,7 @@ func (d *drawing) checkWhoAnswers(before *decision.State, cmd *commandv1.Command
 
 	hasLink := cmd.GetAnswerConfirmation().GetLink()+cmd.GetTakeBackStep().GetLink() != ""
 	step := cmd.GetRecordFollowUp()
-	hasNotRead := followup.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0 && !decision.IsCarriedOver(before, decision.Act(*was))
+	hasNotRead := followup.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0
 	if is := d.history(d.id).Answer; (hasLink && was.By == "d1" || hasNotRead) && (is == nil || is.Seq != was.Seq) {
 		return "the management's own answer was replaced by a link, or by a group that had not read it"
 	}

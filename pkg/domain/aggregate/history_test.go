@@ -4,7 +4,10 @@ import (
 	"testing"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/followup"
@@ -16,8 +19,12 @@ import (
 
 func (e evening) history(id string) followup.History { return decision.HistoryOf(e.decision(id)) }
 
-var releasedStop = &commandv1.RecordAct{
-	Workspace: "dsm", Decision: d1, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, By: "d1"},
+// blockAsEarlierVersion stores an act without WrittenAt, as RecordAct did up to version 2.0.0.
+func (e evening) blockAsEarlierVersion() {
+	events := decider.Events(timestamppb.New(decidertest.Now), actOf(followup.StepBlocked).Act)
+	if err := e.append(aggregate.Key{Kind: aggregate.Decision, ID: d1}, events); err != nil {
+		e.t.Fatalf("append the block: %v", err)
+	}
 }
 
 func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
@@ -32,7 +39,8 @@ func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 	e.try(t, report("", followup.StepCalledOff)).Refused("decision/nothing-to-follow")
 
 	e = eveningWith(t, agreement(groupDecides))
-	e.must(releasedStop, report("", followup.StepCalledOff))
+	e.blockAsEarlierVersion()
+	e.must(report("", followup.StepCalledOff))
 	e.wantRole("u1", role.Decisive, role.Agreed)
 
 	e.try(t, byMember("u1", takeBackLast)).Refused("decision/step-of-another")
@@ -138,7 +146,8 @@ func TestCorrectedWordingTakesOverAndGivesBack(t *testing.T) {
 func TestUndoLeavesAStoppedOutcomeAlone(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, agreement(groupAdvises))
-	e.must(report("", yes), releasedStop)
+	e.must(report("", yes))
+	e.blockAsEarlierVersion()
 	undoing := report("", yes)
 	undoing.Undo = true
 	e.try(t, undoing).Refused("decision/nothing-to-follow")
@@ -220,4 +229,31 @@ func TestImplementerStatesTheDay(t *testing.T) {
 		t.Errorf("done at %v and written at %v, want %s and a later day", step.At, step.Written(), day)
 	}
 	e.try(t, done("u1")).Refused("decision/step-does-not-fit")
+}
+
+func TestLatestStepOfAProgramStands(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupDecides))
+
+	e.must(actOf(followup.StepBlocked), actOf(carriedOut))
+	e.wantLabel(decision.LabelDone)
+
+	e.must(actOf(followup.StepReversed))
+	e.try(t, actOf(carriedOut)).Refused("decision/step-does-not-fit")
+}
+
+func TestImplementerCannotEndABlock(t *testing.T) {
+	t.Parallel()
+	terms := agreement(groupDecides)
+	terms.Implementer = "u1"
+	e := eveningWith(t, terms)
+
+	e.must(actOf(followup.StepBlocked))
+	e.try(t, byMember("u1", actOf(carriedOut))).Refused("decision/step-does-not-fit")
+}
+
+func actOf(step followup.Step) *commandv1.RecordAct {
+	act := followup.Event(step)
+	act.By = "d1"
+	return &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: act}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/followup"
@@ -26,7 +27,39 @@ const (
 	objectionDismissed  = eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
 )
 
-func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
+// recordAct also takes steps, because RecordFollowUp needs a facilitator's right. A minutes file states its own history.
+func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, room Room, now time.Time) ([]*eventv1.Event, error) {
+	act, err := statedAct(s, c, actor, room.Roll)
+	if err != nil {
+		return nil, err
+	}
+
+	step := termsOf(s).Step(act)
+	isStep := step != 0 && step != followup.StepPromised // any outcome can get a due date and an owner
+	if c.Day == "" && (!isStep || !isLive(actor)) {
+		return decider.Events(timestamppb.New(now), act), nil
+	}
+
+	at, err := timeOfStep(s, c.Day, actor, room, now)
+	if err := cmp.Or(err, checkStepOfAct(s, step, actor)); err != nil {
+		return nil, err
+	}
+
+	act.WrittenAt, act.WholeDay = timestamppb.New(now), !at.Equal(now)
+	return decider.Events(timestamppb.New(at), act), nil
+}
+
+func checkStepOfAct(s *State, step followup.Step, actor *eventv1.Actor) error {
+	switch h := HistoryOf(s); {
+	case !slices.Contains(h.Next(), step), isOrdinaryParticipant(actor) && !h.Stage.IsToBeDone():
+		return decider.Refuse("decision/step-does-not-fit")
+	case followup.Replies(step) && hasOwnAnswer(h): // RecordAct cannot say that its sender has read that answer
+		return decider.Refuse("decision/already-answered")
+	}
+	return nil
+}
+
+func statedAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Roll) (*eventv1.ActRecorded, error) {
 	act := &eventv1.ActRecorded{}
 	proto.Merge(act, c.Act)
 	act.Reason = c.Reason.GetSealed()

@@ -182,10 +182,7 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	case *commandv1.Command_AnswerAgreement:
 		return emit(answerAgreement(s, c.AnswerAgreement, room))
 	case *commandv1.Command_RecordAct:
-		if c.RecordAct.Day != "" {
-			return recordDatedAct(s, c.RecordAct, cmd.Actor, room, at.AsTime())
-		}
-		return emit(recordAct(s, c.RecordAct, cmd.Actor, room.Roll))
+		return recordAct(s, c.RecordAct, cmd.Actor, room, at.AsTime())
 	case *commandv1.Command_RequestConfirmation:
 		return emit(requestConfirmation(s, c.RequestConfirmation, room, at.AsTime()))
 	case *commandv1.Command_AnswerConfirmation:

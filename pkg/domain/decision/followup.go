@@ -29,26 +29,6 @@ func recordFollowUp(
 	return decider.Events(timestamppb.New(at), facts...), err
 }
 
-// recordDatedAct is for the member who carries a decision out, because RecordFollowUp needs a facilitator's right.
-func recordDatedAct(
-	s *State, c *commandv1.RecordAct, actor *eventv1.Actor, room Room, now time.Time,
-) ([]*eventv1.Event, error) {
-	fact, actErr := recordAct(s, c, actor, room.Roll)
-	at, dayErr := timeOfStep(s, c.Day, actor, room, now)
-	if err := cmp.Or(actErr, dayErr); err != nil {
-		return nil, err
-	}
-
-	act := fact.(*eventv1.ActRecorded)
-	step := termsOf(s).Step(act)
-	if step != followup.StepDone && step != followup.StepDelayed || !s.IsAdopted() || !HistoryOf(s).Stage.IsToBeDone() {
-		return nil, decider.Refuse("decision/step-does-not-fit")
-	}
-
-	act.WrittenAt, act.WholeDay = timestamppb.New(now), !at.Equal(now)
-	return decider.Events(timestamppb.New(at), act), nil
-}
-
 // timeOfStep dates a step of an earlier day at noon in Italy, as minutes files do, but not before its outcome.
 func timeOfStep(s *State, day string, actor *eventv1.Actor, room Room, now time.Time) (time.Time, error) {
 	if day == "" || day == italy.Day(now) {
@@ -92,7 +72,7 @@ func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]prot
 	}
 	acts[0].By = c.By
 
-	if !c.Undo && followup.Replies(c.Step) && s.Request() != nil && hasOwnAnswer(h) && !hasRead(s, h, c.AfterAnswer) {
+	if !c.Undo && followup.Replies(c.Step) && s.Request() != nil && hasOwnAnswer(h) && !hasRead(h, c.AfterAnswer) {
 		if c.InSession == "" {
 			return nil, decider.Refuse("decision/already-answered")
 		}

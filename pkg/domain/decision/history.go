@@ -53,7 +53,7 @@ func termsOf(s *State) followup.Terms {
 func IsAnswer(step eventv1.FollowUpStep) bool { return followup.Answers(step) }
 
 // Step returns the step that an act records, or 0 if it is none, such as an objection or the day of an answer.
-// An act of RecordAct has only a step that was released with it, because approved minutes word it by that.
+// An act without WrittenAt has only a step that was released with it, because approved minutes word it by that.
 func (s *State) Step(a Act) eventv1.FollowUpStep {
 	terms := followup.Terms{
 		ExpectsAnswer: ExpectsAnswer(s.Charter) || a.WrittenAt == nil, IsQuestion: s.Charter.GetOpenQuestion(),

@@ -64,15 +64,17 @@ func TestLateProxyBallotIsRefused(t *testing.T) {
 func TestImplementerRecordsTheImplementation(t *testing.T) {
 	t.Parallel()
 
-	afterClose := given(t, &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: simple, Implementer: "p2"}}, open(voter("u1")), closed)
+	terms := &eventv1.Charter{Rule: simple, Implementer: "p2", Due: "2026-03-20"}
+	afterClose := given(t, &eventv1.CharterWritten{Charter: terms}, open(voter("u1")), closed)
 	for _, kind := range []eventv1.ActKind{implemented, explained} {
-		afterClose.When(asParticipant("p2", record(act(kind)))).Then(act(kind))
+		step := &eventv1.ActRecorded{Kind: kind, WrittenAt: timestamppb.New(decidertest.Now)}
+		afterClose.When(asParticipant("p2", record(act(kind)))).Then(step)
 		afterClose.When(asParticipant("u1", record(act(kind)))).Refused("decision/not-yours-to-record")
-		afterClose.When(asFacilitator(record(act(kind)))).Then(act(kind))
+		afterClose.When(asFacilitator(record(act(kind)))).Then(step)
 		reassigned := afterClose.Given(&eventv1.ActRecorded{Kind: due, Due: "2026-04-01", Owner: "u1"})
-		reassigned.When(asParticipant("u1", record(act(kind)))).Then(act(kind))
+		reassigned.When(asParticipant("u1", record(act(kind)))).Then(step)
 		reassigned.When(asParticipant("p2", record(act(kind)))).Refused("decision/not-yours-to-record")
-		afterClose.Given(&eventv1.ActRecorded{Kind: due, Due: "2026-05-01"}).When(asParticipant("p2", record(act(kind)))).Then(act(kind))
+		afterClose.Given(&eventv1.ActRecorded{Kind: due, Due: "2026-05-01"}).When(asParticipant("p2", record(act(kind)))).Then(step)
 	}
 
 	withoutImplementer := given(t, charter(simple), open(voter("u1")), closed)
@@ -80,7 +82,8 @@ func TestImplementerRecordsTheImplementation(t *testing.T) {
 
 	for _, a := range []*eventv1.ActRecorded{{Kind: finalAct, By: "p2"}, {Kind: putOff}, {Kind: reversed, By: "p2"}, {Kind: due, Due: "2026-04-01", Owner: "p2"}, {Kind: implementationRefused}, objection(integrated, "p2"), objection(dismissed, "p2")} {
 		afterClose.When(asParticipant("p2", record(a))).Refused("decision/not-yours-to-record")
-		afterClose.When(asFacilitator(record(a))).Then(a)
+		afterClose.When(asFacilitator(record(a))).
+		Then(&eventv1.ActRecorded{Kind: finalAct, By: "p2", WrittenAt: timestamppb.New(decidertest.Now)})
 	}
 }
 

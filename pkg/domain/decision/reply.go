@@ -18,12 +18,12 @@ func answerConfirmation(
 ) ([]proto.Message, error) {
 	step := c.Step
 	if step == eventv1.FollowUpStep_FOLLOW_UP_STEP_UNSPECIFIED {
-		step = termsOf(s).Step(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: c.Confirmed})
+		return nil, decider.Refuse("decision/step-missing")
 	}
 
 	h, isAddressee := HistoryOf(s), s.IsAddressee(c.Link, actor, room)
 	hasOnlyLink := c.Link != "" && !s.IsAddressee("", actor, room)
-	follows := followup.Replies(step) && hasRead(s, h, c.AfterAnswer)
+	follows := followup.Replies(step) && hasRead(h, c.AfterAnswer)
 	corrects := isAddressee && !follows && !hasOwnAnswer(h) && !h.Stage.HasEnded()
 
 	remaining, facts := s, []proto.Message(nil)
@@ -45,7 +45,7 @@ func answerConfirmation(
 	case !s.hasReadWords(c, room):
 		return nil, decider.Refuse("decision/reworded-since")
 	}
-	if err := checkReply(remaining, c, step); err != nil {
+	if err := checkReply(remaining, c); err != nil {
 		return nil, err
 	}
 
@@ -54,8 +54,6 @@ func answerConfirmation(
 		return nil, err
 	}
 
-	// A program that states no step was written when reasons stayed in the group.
-	acts[0].ReasonMayLeave = acts[0].ReasonMayLeave && c.Step != 0
 	acts[0].By = s.Request().Confirmer
 	if isAddressee { // the sender is empty if they hold the link and are not signed in
 		acts[0].By, acts[0].WithLink = actor.GetParticipant(), hasOnlyLink && actor.GetParticipant() != ""
@@ -67,10 +65,11 @@ func answerConfirmation(
 	return facts, nil
 }
 
-func checkReply(s *State, c *commandv1.AnswerConfirmation, step followup.Step) error {
+func checkReply(s *State, c *commandv1.AnswerConfirmation) error {
+	step := c.Step
 	fits := followup.Answers(step) || step == followup.StepNotYet || step == followup.StepSent && HistoryOf(s).IsUnsent() ||
 		step == followup.StepPassedOn && s.Kind() != KindDecision
-	needsReason := c.Step == followup.StepInPart || c.Step == followup.StepAnswered || c.Step == followup.StepNotYet
+	needsReason := step == followup.StepInPart || step == followup.StepAnswered || step == followup.StepNotYet
 
 	switch {
 	case step == followup.StepNo && !hasText(c.Reason):
@@ -100,11 +99,7 @@ func correctWrittenSteps(s *State, step followup.Step) (remaining *State, facts 
 
 func hasOwnAnswer(h followup.History) bool { return h.Answer != nil && !h.Answer.IsWrittenDown() }
 
-// hasRead reports whether a sender names an earlier reply, and has not missed an answer of those who were asked. An
-// answer about an earlier wording need not be named, because released programs expect a corrected one to have none.
-func hasRead(s *State, h followup.History, replySeq uint64) bool {
-	if h.Answer != nil && IsCarriedOver(s, *h.Answer) {
-		return true
-	}
+// hasRead reports whether a sender names an earlier reply, and has not missed an answer of those who were asked.
+func hasRead(h followup.History, replySeq uint64) bool {
 	return replySeq != 0 && (!hasOwnAnswer(h) || h.Answer.Seq == replySeq)
 }

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -18,16 +19,19 @@ func askedOfManagement(t *testing.T, later ...proto.Message) decidertest.Scenari
 	return outcomeOf(t, &eventv1.Charter{Rule: byAgreement, OnlyAdvises: true, Confirmer: "d1"}, later...)
 }
 
-func TestOlderProgramsReasonStaysInTheGroup(t *testing.T) {
+func TestAnswerWithoutAStepIsRefused(t *testing.T) {
 	t.Parallel()
 
-	for step, want := range map[eventv1.FollowUpStep]bool{0: false, eventv1.FollowUpStep_FOLLOW_UP_STEP_NO: true} {
-		answer := decidertest.Asked(management, &commandv1.AnswerConfirmation{Step: step, Reason: words})
-		events, err := rules.Decide(askedOfManagement(t).State(), answer)
-		if err != nil || events[0].GetActRecorded().ReasonMayLeave != want {
-			t.Errorf("with the step %v: %v, %v; want outsiders to read the reason: %t", step, events, err, want)
-		}
-	}
+	answer := decidertest.Asked(management, &commandv1.AnswerConfirmation{Reason: words})
+	askedOfManagement(t).When(answer).Refused("decision/step-missing")
+}
+
+func TestActCannotReplaceTheManagementsOwnAnswer(t *testing.T) {
+	t.Parallel()
+
+	granted := &eventv1.ActRecorded{Kind: finalAct, SameAsOutcome: true, By: "d1"}
+	refusal := asFacilitator(record(&eventv1.ActRecorded{Kind: finalAct}))
+	askedOfManagement(t, decidertest.By(management, granted)).When(refusal).Refused("decision/already-answered")
 }
 
 func TestAddresseeRepliesButReportsNoProgress(t *testing.T) {
@@ -56,5 +60,18 @@ func TestGroupCannotUndoTheManagementsOwnAnswer(t *testing.T) {
 	undo := asFacilitator(&commandv1.RecordFollowUp{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES, Undo: true})
 	if events, _ := rules.Decide(askedOfManagement(t, decidertest.By(management, granted)).State(), undo); len(events) > 0 {
 		t.Errorf("got %v, want the answer to stand", events)
+	}
+}
+
+func TestCarriedOverAnswerMustBeReadToo(t *testing.T) {
+	t.Parallel()
+
+	granted := &eventv1.ActRecorded{Kind: finalAct, SameAsOutcome: true, By: "d1"}
+	corrected := askedOfManagement(t, &eventv1.ActCarriedOver{Act: granted, Actor: management}).State()
+	corrected.InPlaceOf = "csm:s1:earlier"
+
+	refusal := asFacilitator(&commandv1.RecordFollowUp{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO})
+	if _, err := rules.Decide(corrected, refusal); decider.CodeOf(err) != "decision/already-answered" {
+		t.Errorf("got %v, want decision/already-answered", err)
 	}
 }

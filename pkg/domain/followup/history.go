@@ -127,8 +127,8 @@ func (h *History) readAnswer(act *Act) {
 	h.isLastAnswerNo = !isGrant(*act)
 }
 
-// ending returns no stage for an outcome that is neither refused nor stopped. Acts of RecordAct overtake nothing, so
-// several endings and answers can stand. The gravest then counts, and a no after a yes is a reversal.
+// ending returns no stage for an outcome that is neither refused nor stopped. Acts without WrittenAt overtake nothing,
+// so several endings and answers can stand. The gravest then counts, and a no after a yes is a reversal.
 func (h *History) ending() (Stage, *Act) {
 	var replaced, reversed, blocked, calledOff, no *Act
 	for i := range h.Standing {

@@ -37,7 +37,7 @@ func (h History) Next() (steps []Step) {
 	offer(stage.IsToBeDone() && h.Due != "", StepDelayed)
 	offer(stage.IsToBeDone() && !terms.IsOwn, StepPromised)
 
-	// To give in to those who stopped it must not restore the roles. RecordAct had no other word for calling off.
+	// To give in to those who stopped it must not restore the roles. Older acts had no other word for calling off.
 	wasStopped := (stage == Blocked || stage == Reversed) && h.Ending.WrittenAt != nil
 	mayGiveUp := !terms.IsOutside && !wasStopped
 	offer(mayGiveUp && stage != Done && stage != CalledOff, StepCalledOff)

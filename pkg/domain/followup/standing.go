@@ -9,7 +9,7 @@ import (
 
 // Standing returns the acts that no later step has overtaken. The caller must not modify the result.
 //
-// Acts of RecordAct and of earlier versions have no WrittenAt. They all stand, and so keep their released results,
+// Acts of minutes files and of earlier versions can lack WrittenAt. They all stand, and so keep their released results,
 // until a step that has one follows them in the log.
 func Standing(terms Terms, acts []Act) []Act {
 	end := len(acts)

@@ -31,7 +31,7 @@ before(async () => {
     lastWord: "LAST_WORD_MANAGEMENT",
     matter: "MATTER_SERVICE",
   });
-  await call("DecisionService/AnswerConfirmation", { decision: `${session}:orari`, confirmed: true });
+  await call("DecisionService/AnswerConfirmation", { decision: `${session}:orari`, step: "FOLLOW_UP_STEP_YES" });
   await call("SessionService/PostponeItem", { session, item: items[3] });
   await call("SessionService/CloseSession", { session });
   lead = await march.show(committee.marta, laptop, march.path);

@@ -166,7 +166,7 @@ func (a entry) command(workspace, link string) proto.Message {
 	}
 
 	command := &commandv1.AnswerConfirmation{
-		Workspace: workspace, Decision: a.Decision, Link: link, Confirmed: grants(a.Choice), Due: a.day(), AfterAnswer: a.After,
+		Workspace: workspace, Decision: a.Decision, Link: link, Due: a.day(), AfterAnswer: a.After,
 		Step: stepOfChoice[a.Choice], WordingSequence: a.Read, Reason: rpc.ClearText(a.Reason),
 	}
 	if a.Choice == choicePassedOn {
