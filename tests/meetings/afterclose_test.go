@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -55,7 +56,9 @@ func TestStruckVoteIsALateChange(t *testing.T) {
 			e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
 			if isApproved {
 				e.openNextMeeting(0)
-				e.send(marta, &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: marchSession})
+				e.send(marta, &commandv1.AdoptMinutes{
+					Workspace: DSM, Session: notedSession, InSession: marchSession, Read: decidertest.LatestMinutes(),
+				})
 			}
 
 			e.send(marta, &commandv1.StrikeDecision{Workspace: DSM, Decision: id, Reason: ClearText("Sbagliata")})

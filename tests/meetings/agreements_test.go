@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/readmodel/evidence"
 	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -217,7 +218,9 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	expectVouching("before the count", &apiv1.Vouching{OnNoteTakersWord: 4})
 	e.openNextMeeting(4)
 	expectVouching("after the count", &apiv1.Vouching{OnNoteTakersWord: 4, AnswersWithheld: true})
-	e.send(e.devices["Marta"], &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: marchSession})
+	e.send(e.devices["Marta"], &commandv1.AdoptMinutes{
+		Workspace: DSM, Session: notedSession, InSession: marchSession, Read: decidertest.LatestMinutes(),
+	})
 	expectVouching("after the approval", &apiv1.Vouching{InApprovedMinutes: 4, AnswersWithheld: true})
 
 	// One service user alone confirms nothing.

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -64,7 +65,9 @@ func (e *notedMeeting) approve() {
 		&commandv1.CloseSession{Workspace: DSM, Session: notedSession},
 		&commandv1.PrepareSession{Workspace: DSM, Session: nextSession, Place: ClearText("Sala grande")},
 		&commandv1.OpenSession{Workspace: DSM, Session: nextSession},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextSession})
+		&commandv1.AdoptMinutes{
+			Workspace: DSM, Session: notedSession, InSession: nextSession, Read: decidertest.LatestMinutes(),
+		})
 }
 
 var minutesArticle = regexp.MustCompile(`(?s)<article.*</article>`)
@@ -284,7 +287,9 @@ func TestLaterChangesStandBesideApprovedMinutes(t *testing.T) {
 		t.Errorf("the minutes are %v after their notes were corrected, want a draft", got)
 	}
 
-	e.send(marta, &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextSession},
+	e.send(marta, &commandv1.AdoptMinutes{
+		Workspace: DSM, Session: notedSession, InSession: nextSession, Read: decidertest.LatestMinutes(),
+	},
 		&commandv1.StrikeDecision{Workspace: DSM, Decision: notedDecision, Reason: ClearText("Non c'è stato")})
 	if got := state(); got != apiv1.MinutesState_MINUTES_STATE_DRAFT {
 		t.Errorf("the minutes are %v after a decision was struck, want a draft", got)

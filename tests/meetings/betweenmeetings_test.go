@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/italy"
 	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -100,7 +101,9 @@ func TestMinutesKeepTheTitleOfTheirClose(t *testing.T) {
 	}
 	expectTitles()
 	e.send(marta, &commandv1.OpenSession{Workspace: DSM, Session: followingSession},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: followingSession})
+		&commandv1.AdoptMinutes{
+			Workspace: DSM, Session: notedSession, InSession: followingSession, Read: decidertest.LatestMinutes(),
+		})
 	expectTitles()
 
 	wordings := MustCallAs[apiv1.ListWordingsResponse](e.operator,

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"testing"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -36,7 +37,7 @@ func TestMinutesHaveWordsFromCalledOffMeeting(t *testing.T) {
 		&commandv1.OpenSession{Workspace: DSM, Session: notedSession}, e.everyone(notedSession),
 		e.showOfHands("Andiamo al lago."), &commandv1.CloseSession{Workspace: DSM, Session: notedSession},
 		&commandv1.OpenSession{Workspace: DSM, Session: other},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: other})
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: other, Read: decidertest.LatestMinutes()})
 
 	marta.ExpectPage(notedMinutes, nil, http.StatusOK, "written for a meeting that was called off", "Preferisco il treno",
 		"Porto i panini", "!Olga", "!Costa troppo", "!Non so nuotare", "!Meglio in aprile")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -132,7 +133,7 @@ func TestApprovedMinutesKeepTheNumbersOfAMergedNamesake(t *testing.T) {
 		&commandv1.CloseSession{Workspace: DSM, Session: agreedSession},
 		&commandv1.PrepareSession{Workspace: DSM, Session: next, Title: ClearText("Dopo")},
 		&commandv1.OpenSession{Workspace: DSM, Session: next},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: agreedSession, InSession: next},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: agreedSession, InSession: next, Read: decidertest.LatestMinutes()},
 	)
 
 	MustCallAs[apiv1.MergeSeatsResponse](giulia,

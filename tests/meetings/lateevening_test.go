@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/cmd/tavolo/node"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -247,7 +248,9 @@ func TestLateWordsStandBesideApprovedMinutes(t *testing.T) {
 
 	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession},
 		&commandv1.PrepareSession{Workspace: DSM, Session: nextEvening}, &commandv1.OpenSession{Workspace: DSM, Session: nextEvening},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextEvening})
+		&commandv1.AdoptMinutes{
+			Workspace: DSM, Session: notedSession, InSession: nextEvening, Read: decidertest.LatestMinutes(),
+		})
 	ExpectCode(t, "notes after the approval", e.sendLate(marta, time.Hour, notes), "session/notes-approved")
 	notes.Item = "later"
 	ExpectCode(t, "a later note", e.sendLate(marta, time.Hour, notes), "")

@@ -3,9 +3,11 @@ package meetings
 import (
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -53,7 +55,9 @@ func TestACorrectionFollowsApprovedMinutesEverywhere(t *testing.T) {
 	marta.ExpectPage(decision+"/change", nil, http.StatusOK, "Correct notes", "!Add a correction")
 
 	begin(nextEvening)
-	e.send(marta, &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextEvening})
+	e.send(marta, &commandv1.AdoptMinutes{
+		Workspace: DSM, Session: notedSession, InSession: nextEvening, Read: decidertest.LatestMinutes(),
+	})
 	marta.ExpectPage(decision+"/change", nil, http.StatusOK, "Add a correction")
 	mino.ExpectPage(decision+"/change", nil, http.StatusOK, "what else you can do", "!Add a correction")
 	mino.ExpectPage(minutes, nil, http.StatusOK, "Is something wrong?", "!Add a correction")
@@ -99,8 +103,34 @@ func TestACorrectionKnowsTheRefusalOfAMergedSeat(t *testing.T) {
 	e.listAgain("Piero", "Pierino")
 	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession},
 		&commandv1.PrepareSession{Workspace: DSM, Session: nextEvening}, &commandv1.OpenSession{Workspace: DSM, Session: nextEvening},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextEvening})
+		&commandv1.AdoptMinutes{
+			Workspace: DSM, Session: notedSession, InSession: nextEvening, Read: decidertest.LatestMinutes(),
+		})
 
 	form := url.Values{"command": {NewID()}, "text": {"Pierino dice 160."}, "found": {"Pierino"}}
 	marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes/correction", form, http.StatusUnprocessableEntity, "be quoted")
+}
+
+func TestApprovalFormApprovesTheVersionOfItsPage(t *testing.T) {
+	t.Parallel()
+
+	const address = "/w/" + DSM + "/s/" + nextEvening + "/approval"
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession},
+		&commandv1.PrepareSession{Workspace: DSM, Session: nextEvening},
+		&commandv1.OpenSession{Workspace: DSM, Session: nextEvening})
+	versionField := regexp.MustCompile(`name="initial"[^>]* value="(\d+)"`)
+	openForm := func() url.Values {
+		version := versionField.FindStringSubmatch(marta.ExpectPage(address, nil, http.StatusOK))
+		if version == nil {
+			t.Fatal("the form names no version, want one")
+		}
+		return url.Values{"command": {NewID()}, "do": {"adopt-minutes"}, "who": {notedSession}, "initial": {version[1]}}
+	}
+
+	outdated := openForm()
+	e.send(marta, takeNotes("Il pulmino costa 180 euro."))
+	marta.ExpectPage(address, outdated, http.StatusOK, "The approval does not count")
+	marta.ExpectPage(address, openForm(), http.StatusOK, "Approved on", "!The approval does not count")
 }

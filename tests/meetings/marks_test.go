@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"testing"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
@@ -58,7 +59,9 @@ func TestMarksSurviveReopening(t *testing.T) {
 	e.openNextMeeting(0)
 	expectMarks()
 
-	e.send(e.devices["Marta"], &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: marchSession})
+	e.send(e.devices["Marta"], &commandv1.AdoptMinutes{
+		Workspace: DSM, Session: notedSession, InSession: marchSession, Read: decidertest.LatestMinutes(),
+	})
 	expectMarks()
 
 	evaluator := e.operator.Evaluator("Eva")

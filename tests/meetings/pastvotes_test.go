@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -116,7 +117,9 @@ func importPastVotes(t *testing.T) pastMeeting {
 }
 
 func (m pastMeeting) approve() {
-	m.send(m.marta, &commandv1.AdoptMinutes{Workspace: DSM, Session: pastSession, InSession: notedSession})
+	m.send(m.marta, &commandv1.AdoptMinutes{
+		Workspace: DSM, Session: pastSession, InSession: notedSession, Read: decidertest.LatestMinutes(),
+	})
 }
 
 func (m pastMeeting) session() *apiv1.SessionView {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -59,7 +60,9 @@ func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
 	}
 
 	e.send(marta, &commandv1.HandOverLead{Workspace: DSM, Session: nextSession, Participant: e.ids["Piero"]})
-	e.send(piero, answer, review, &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextSession})
+	e.send(piero, answer, review, &commandv1.AdoptMinutes{
+		Workspace: DSM, Session: notedSession, InSession: nextSession, Read: decidertest.LatestMinutes(),
+	})
 	if answer.InSession = ""; piero.Call(answer, &commandv1.Receipt{}) == "" {
 		t.Error("the stand-in's answer outside the meeting was accepted, want a refusal")
 	}
@@ -95,11 +98,15 @@ func TestApprovedMinutesKeepTheLinesOfStruckOutcomes(t *testing.T) {
 	marta := e.devices["Marta"]
 	e.send(marta, answerInPart("Una al mese"),
 		&commandv1.RecordFollowUp{Workspace: DSM, Decision: lockerRequest, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextSession},
+		&commandv1.AdoptMinutes{
+			Workspace: DSM, Session: notedSession, InSession: nextSession, Read: decidertest.LatestMinutes(),
+		},
 		&commandv1.CloseSession{Workspace: DSM, Session: nextSession},
 		&commandv1.PrepareSession{Workspace: DSM, Session: thirdSession},
 		&commandv1.OpenSession{Workspace: DSM, Session: thirdSession},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: nextSession, InSession: thirdSession})
+		&commandv1.AdoptMinutes{
+			Workspace: DSM, Session: nextSession, InSession: thirdSession, Read: decidertest.LatestMinutes(),
+		})
 	read := func() string {
 		file, _, _ := marta.Page("/v1/workspaces/"+DSM+"/sessions/"+nextSession+"/minutes.md", nil)
 		return file

@@ -6,6 +6,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/peoplecall"
+	"tavolo/pkg/domain/decider/decidertest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -45,7 +46,9 @@ func (y *drawnYear) approveMinutes() bool {
 		return false
 	}
 
-	y.send(y.noteTaker, &commandv1.AdoptMinutes{Session: y.meetings[earlier].id, InSession: y.current.id})
+	y.send(y.noteTaker, &commandv1.AdoptMinutes{
+		Session: y.meetings[earlier].id, InSession: y.current.id, Read: decidertest.LatestMinutes(),
+	})
 	y.meetings[earlier].approved = y.earlierOutcomes(y.meetings[earlier])
 	y.meetings[earlier].approvedTasks = map[*modelTask]string{}
 	for _, task := range y.tasks {

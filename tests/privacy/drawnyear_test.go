@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
@@ -30,7 +31,9 @@ func (x *exchange) playYear() {
 	half := len(charters) / 2
 
 	full := x.openMeeting("piena", x.drawAttendance(0.8))
-	x.play("facilitator", &commandv1.AdoptMinutes{Session: small.session, InSession: full.session})
+	x.play("facilitator", &commandv1.AdoptMinutes{
+		Session: small.session, InSession: full.session, Read: decidertest.LatestMinutes(),
+	})
 	x.holdVotes(full, charters[:half])
 	x.voteWithProxies(full)
 	x.recordAndCorrect(full)
@@ -42,7 +45,9 @@ func (x *exchange) playYear() {
 	}}})
 
 	thin := x.openMeeting("rada", append(x.drawAttendance(0.2), x.newcomer))
-	x.play("facilitator", &commandv1.AdoptMinutes{Session: full.session, InSession: thin.session})
+	x.play("facilitator", &commandv1.AdoptMinutes{
+		Session: full.session, InSession: thin.session, Read: decidertest.LatestMinutes(),
+	})
 	x.holdVotes(thin, charters[half:])
 	x.recordAndCorrect(thin)
 }

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -81,7 +82,7 @@ func TestMinutesHideRefusedAndErasedNamesEverywhere(t *testing.T) {
 	record.handOutLinks()
 	record.endOtherGroup()
 	record.send("facilitator",
-		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[0]},
+		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[0], Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO},
 		&commandv1.CloseSession{Session: exchangeSession},
 		&commandv1.CorrectAttendance{Session: exchangeSession, Present: []string{record.idOf[consenting]}},
 	)
@@ -292,7 +293,7 @@ func (r *wordingRecord) approveMinutes() {
 	r.operator.SendAll(
 		&commandv1.PrepareSession{Workspace: DSM, Session: next, Kind: eventv1.SessionKind_SESSION_KIND_MEETING},
 		&commandv1.OpenSession{Workspace: DSM, Session: next},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: wordingSession, InSession: next},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: wordingSession, InSession: next, Read: decidertest.LatestMinutes()},
 		&commandv1.CloseSession{Workspace: DSM, Session: next},
 	)
 }
@@ -391,7 +392,7 @@ func TestErasedTextsLeaveTheirMark(t *testing.T) {
 		&commandv1.ReviewTask{
 			Workspace: DSM, Initiative: Orari, Number: 1, InSession: next, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE,
 		},
-		&commandv1.AdoptMinutes{Workspace: DSM, Session: wordingSession, InSession: next},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: wordingSession, InSession: next, Read: decidertest.LatestMinutes()},
 		&commandv1.CloseSession{Workspace: DSM, Session: next},
 	)
 	if r.room(wordingSession).Session.Approval.GetApprovedAt() == nil {

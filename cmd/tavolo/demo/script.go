@@ -3,6 +3,7 @@ package demo
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -200,6 +201,7 @@ func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
 	if meetingIndex > 0 {
 		b.addAsFacilitator(&commandv1.AdoptMinutes{
 			Workspace: Workspace, Session: sessionID(meetingIndex - 1), InSession: session,
+			Read: &commandv1.MinutesRead{Sequence: math.MaxUint64}, // the script is built before the log has sequences
 		})
 	}
 

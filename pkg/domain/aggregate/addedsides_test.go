@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -28,7 +29,7 @@ func statesSide(participant, side string) *commandv1.DeclareCapacity {
 func (e evening) approveInNextMeeting() {
 	e.must(&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"},
 		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s2"},
-		&commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2"})
+		&commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2", Read: decidertest.LatestMinutes()})
 }
 
 func (e evening) wantMissingSides(want int) {

@@ -72,7 +72,11 @@ func charterForManagement(confirmer string, days uint32) *commandv1.WriteCharter
 }
 
 func answer(confirmed bool, because *commandv1.Text, link string) *commandv1.AnswerConfirmation {
-	return &commandv1.AnswerConfirmation{Workspace: "dsm", Decision: d1, Confirmed: confirmed, Reason: because, Link: link}
+	step := no
+	if confirmed {
+		step = yes
+	}
+	return &commandv1.AnswerConfirmation{Workspace: "dsm", Decision: d1, Step: step, Reason: because, Link: link}
 }
 
 func TestOnlyTheNamedPersonOrTheLinkAnswers(t *testing.T) {
@@ -230,15 +234,22 @@ func TestLaterMeetingApprovesUncontestedMinutes(t *testing.T) {
 	t.Parallel()
 
 	const s2 = "csm:s2"
-	adopt := &commandv1.AdoptMinutes{Workspace: "dsm", Session: s1, InSession: s2}
+	adopt := &commandv1.AdoptMinutes{Workspace: "dsm", Session: s1, InSession: s2, Read: decidertest.LatestMinutes()}
 	ledger := newMeeting(t)
 	ledger.accept(t, openVoting, closeVoting, closeSession, &commandv1.PrepareSession{Workspace: "dsm", Session: s2})
 	ledger.when(t, adopt).Refused("session/not-open")
-	ledger.when(t, &commandv1.AdoptMinutes{Workspace: "dsm", Session: s1, InSession: s1}).Refused("session/not-later")
+	ledger.when(t, &commandv1.AdoptMinutes{
+		Workspace: "dsm", Session: s1, InSession: s1, Read: decidertest.LatestMinutes(),
+	}).Refused("session/not-later")
 
 	ledger.accept(t, inYear(2031, &commandv1.OpenSession{Workspace: "dsm", Session: s2}),
 		byMember("u1", &commandv1.ContestMinutes{Workspace: "dsm", Decision: d1, By: "u1", Text: reason}))
-	ledger.when(t, adopt).Refused("session/minutes-contested")
+	ledger.when(t, &commandv1.AdoptMinutes{Workspace: "dsm", Session: s1, InSession: s2}).
+		Refused("session/approval-without-version")
+	ledger.accept(t, adopt)
+	if minutes := ledger.minutes(); minutes.MinutesApproved() || !minutes.Lapse.GetDenied() {
+		t.Errorf("approved = %t with the lapse %v, want a draft that a dispute keeps", minutes.MinutesApproved(), minutes.Lapse)
+	}
 
 	ledger.accept(t, byMember("u1", &commandv1.WithdrawDispute{Workspace: "dsm", Decision: d1, By: "u1"}), adopt)
 	if got := ledger.minutes().Adoption; got.BySession != s2 || !got.At.Equal(decidertest.Now) {

@@ -37,6 +37,10 @@ func adoptMinutes(meeting *Aggregate, cmd *commandv1.Command, load Load, now tim
 		return decider.Emitter(at)(undoing, checkWrittenInMeeting(laterMeeting.Session, cmd))
 	}
 
+	if c.Read == nil {
+		return nil, decider.Refuse("session/approval-without-version")
+	}
+
 	idleness, err := idlenessOf(meeting, load)
 	if err != nil {
 		return nil, err
@@ -53,19 +57,12 @@ func adoptMinutes(meeting *Aggregate, cmd *commandv1.Command, load Load, now tim
 	return append(ending, eventv1.NewEvent(at, fact)), nil
 }
 
-// adoptionOrLapse refuses an approval while a decision is disputed. One that names its version lapses instead, because
-// the room that gave it may be long gone.
+// adoptionOrLapse lets an approval of changed or disputed minutes lapse. It refuses none, because the room that gave it
+// may be long gone.
 func adoptionOrLapse(
 	meeting *Aggregate, c *commandv1.AdoptMinutes, fact proto.Message, load Load,
 ) (proto.Message, error) {
 	adopted, isNew := fact.(*eventv1.MinutesAdopted)
-	if c.Read == nil {
-		_, hasDispute, err := minutesStatus(meeting, load)
-		if hasDispute {
-			err = decider.Refuse("session/minutes-contested")
-		}
-		return fact, err
-	}
 	if !isNew {
 		return nil, nil
 	}

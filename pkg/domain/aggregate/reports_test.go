@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -53,7 +54,9 @@ func TestApprovalOfMinutesCanBeTakenBack(t *testing.T) {
 	e.must(&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"},
 		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s2"})
-	adopt := &commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2"}
+	adopt := &commandv1.AdoptMinutes{
+		Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2", Read: decidertest.LatestMinutes(),
+	}
 	undo := &commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2", Undo: true}
 
 	e.must(adopt, undo, undo)

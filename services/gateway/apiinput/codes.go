@@ -95,6 +95,7 @@ var missingFields = map[string]string{
 	"questionnaire/reply-incomplete":          "reply text",
 	"questionnaire/title-missing":             "title",
 	"role/not-judged":                         "who",
+	"session/approval-without-version":        "read",
 	"session/dates-changed":                   "starts_at answer",
 	"session/document-reason-missing":         "reason",
 	"session/no-working-groups":               "groups",

@@ -244,8 +244,8 @@ test("Invitation and minutes print for those without a phone, large and easy", a
 });
 
 test("Approved minutes keep the heading that they were approved with", async () => {
-  await send("SessionService/OpenSession", { session: next });
-  await send("SessionService/AdoptMinutes", { session, inSession: next });
+  const opened = await send("SessionService/OpenSession", { session: next });
+  await send("SessionService/AdoptMinutes", { session, inSession: next, read: { sequence: opened.sequence } });
   const texts = [{ part: "LETTERHEAD_PART_HEADING", text: clear("Azienda nuova") }];
   const { sequence } = await send("InitiativeService/WriteLetterhead", { initiative, texts });
 

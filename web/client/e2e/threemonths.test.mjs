@@ -101,7 +101,7 @@ async function beginTwin(number) {
   const send = (method, request) => twin.send(method, { session, ...request });
   await send("SessionService/OpenSession");
   const seats = (await twin.members()).map(({ participant }) => ({ participant }));
-  await send("SessionService/SeatParticipants", { seats });
+  const seated = await send("SessionService/SeatParticipants", { seats });
 
   const note = async (item, title) => {
     await send("SessionService/SetCurrentItem", { item });
@@ -119,7 +119,8 @@ async function beginTwin(number) {
     const usual = { lastWord: "LAST_WORD_GROUP", matter: "MATTER_GROUP" };
     return twin.send("DecisionService/RecordAgreement", { decision: id, item, wording: { clear }, ...usual, ...terms });
   };
-  const approve = () => send("SessionService/AdoptMinutes", { session: `twin:${number - 1}`, inSession: session });
+  const approve = ({ sequence } = seated) =>
+    send("SessionService/AdoptMinutes", { session: `twin:${number - 1}`, inSession: session, read: { sequence } });
   return { session, send, note, addItem, agree, approve };
 }
 
@@ -218,8 +219,8 @@ async function holdSecond() {
 
   const online = await beginTwin(2);
   const inSession = online.session;
-  await online.agree("twin:1:lake", twin.items[0], lake(17), { corrects: true });
-  await online.approve();
+  const corrected = await online.agree("twin:1:lake", twin.items[0], lake(17), { corrects: true });
+  await online.approve(corrected);
   await twin.send("DecisionService/RecordFollowUp", {
     decision: "twin:1:saturday",
     inSession,

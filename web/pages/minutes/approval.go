@@ -2,6 +2,7 @@ package minutes
 
 import (
 	"slices"
+	"strconv"
 
 	"google.golang.org/protobuf/proto"
 
@@ -115,8 +116,10 @@ func approvalPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) 
 		page.Blocks = append(page.Blocks, lateChangeList(loc, view.ChangesToApprove, previous)...)
 		previousMinutesPath := sessionPath(reader.Workspace, previous) + "/minutes"
 		page.Links = append(page.Links, loc.Link("page/previous-minutes-read", previousMinutesPath))
-		page.AddForm(loc, reader, actionAdoptMinutes, previous.Id, previous.Title, noInitialValue,
+
+		form := page.AddForm(loc, reader, actionAdoptMinutes, previous.Id, previous.Title, noInitialValue,
 			"day", loc.Date(previous.OpenedAt))
+		form.Details = append(form.Details, forms.InitialField(strconv.FormatUint(view.Sequence, 10)))
 	}
 
 	return page.NoteIfEmpty(loc)
@@ -133,10 +136,24 @@ func loadApprovalFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, 
 			case actionApproveMinutes:
 				return &commandv1.ApproveMinutes{Workspace: workspace, Session: sessionID, Participant: reader.Me}
 			case actionAdoptMinutes:
-				return &commandv1.AdoptMinutes{Workspace: workspace, Session: form.Subject, InSession: sessionID}
+				return adoption(workspace, sessionID, form)
 			}
 			return nil
 		},
 		Next: sessionPath(workspace, view.GetSession()) + "/minutes",
+		// The earlier minutes say whether their approval counts.
+		NextByAct: map[string]string{actionAdoptMinutes: sessionPath(workspace, view.GetPreviousMinutes()) + "/minutes"},
 	}, err
+}
+
+// adoption returns nil for a form that does not say which version of the minutes its page had.
+func adoption(workspace, sessionID string, form forms.Submission) proto.Message {
+	sequence, err := strconv.ParseUint(form.Initial, 10, 64)
+	if err != nil {
+		return nil
+	}
+
+	return &commandv1.AdoptMinutes{
+		Workspace: workspace, Session: form.Subject, InSession: sessionID, Read: &commandv1.MinutesRead{Sequence: sequence},
+	}
 }

@@ -13,6 +13,7 @@ package decidertest
 import (
 	"errors"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -258,3 +259,6 @@ func eventNames(events []*eventv1.Event) string {
 
 	return strings.Join(names, ", ")
 }
+
+// LatestMinutes names the version of minutes that has every change, for an approval that no change lets lapse.
+func LatestMinutes() *commandv1.MinutesRead { return &commandv1.MinutesRead{Sequence: math.MaxUint64} }

@@ -155,7 +155,9 @@ func TestMinutesKeepWhatTheirMeetingKnew(t *testing.T) {
 	server.Do(report("csm:s1:a", 3, stepNo))
 	check("after a corrected answer")
 
-	server.Do(&commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s2", InSession: "csm:s3"},
+	server.Do(&commandv1.AdoptMinutes{
+		Workspace: "dsm", Session: "csm:s2", InSession: "csm:s3", Read: decidertest.LatestMinutes(),
+	},
 		report("csm:s1:b", 3, stepYes))
 	check("after the approval")
 }
@@ -165,7 +167,9 @@ func TestApprovedMinutesLoseASlipOfTheApprovingMeeting(t *testing.T) {
 	server := meetingWithWords(t)
 	server.Do(ask("csm:s1:a"))
 	beginMeeting(server, 2)
-	server.Do(report("csm:s1:a", 2, stepNo), &commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2"},
+	server.Do(report("csm:s1:a", 2, stepNo), &commandv1.AdoptMinutes{
+		Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2", Read: decidertest.LatestMinutes(),
+	},
 		report("csm:s1:a", 2, stepYes))
 
 	approved := meetingView(server, 1, true).Items[0].Decisions[0]
@@ -177,7 +181,9 @@ func TestEveryDraftComesUpForApproval(t *testing.T) {
 	t.Parallel()
 	server := meetingWithWords(t)
 	adopt := func(n, in int) {
-		server.Do(&commandv1.AdoptMinutes{Workspace: "dsm", Session: sessionID(n), InSession: sessionID(in)})
+		server.Do(&commandv1.AdoptMinutes{
+			Workspace: "dsm", Session: sessionID(n), InSession: sessionID(in), Read: decidertest.LatestMinutes(),
+		})
 	}
 	listed := func(n int) (ids []string) {
 		view := meetingView(server, n, false)

@@ -19,18 +19,26 @@ export function PreviousMinutes({ here }: { here: Here }) {
   const previous = here.view.previousMinutes;
   if (!previous?.id) return null;
 
-  const mayAdopt = here.facilitates && !here.prepared && previous.approval?.state === "MINUTES_STATE_DRAFT";
+  const lapse = previous.approval?.lapse;
+  const isDraft = previous.approval?.state === "MINUTES_STATE_DRAFT";
+  const { sequence = "" } = here.view; // the copy on the device has none
+  const mayAdopt = here.facilitates && !here.prepared && isDraft && sequence !== "";
   const adopt = () =>
     doing.tell("SessionService/AdoptMinutes", {
       workspace: here.workspace,
       session: previous.id ?? "",
       inSession: here.session,
+      read: { sequence },
     });
 
   return (
     <article class="block">
       <h3>{t("web/previous-minutes", { day: day(previous.openedAt ?? "") })}</h3>
-      <p role="status">{minutesState(previous.approval)}</p>
+      <p role="status">
+        {lapse
+          ? t(lapse.denied ? "web/minutes-lapsed-denied" : "web/minutes-lapsed-changed")
+          : minutesState(previous.approval)}
+      </p>
       <p>
         <a href={`/w/${here.workspace}/s/${previous.id}/minutes`}>{t("web/previous-minutes-read")}</a>
       </p>

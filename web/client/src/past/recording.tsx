@@ -88,8 +88,10 @@ export function Recording({ draft }: { draft: Draft }) {
       ...(corrects && { because: because.trim() }),
     });
     const approved = m.approves && draft.nearby.toApprove?.id;
+    // Old minutes name no version of the ones that they approve, so the record as it is now stands for it.
+    const read = { sequence: receipt.sequence ?? "0" };
     return approved
-      ? tell("SessionService/AdoptMinutes", { workspace, session: approved, inSession: session })
+      ? tell("SessionService/AdoptMinutes", { workspace, session: approved, inSession: session, read })
       : receipt;
   };
   const send = async () => {
