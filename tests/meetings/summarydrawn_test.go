@@ -111,7 +111,7 @@ func (h *drawnHistory) take(step followup.Step, day int) {
 		h.send(&commandv1.SendLetter{Initiative: summaryGroup, Letter: "l", Reminders: []string{summaryDecision}})
 	case tickOnlyTheTask, tickTaskAndDecision:
 		h.send(&commandv1.EndTask{
-			Initiative: summaryGroup, Number: 1, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: new(step == tickTaskAndDecision),
+			Initiative: summaryGroup, Number: 1, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: step == tickTaskAndDecision,
 		})
 	default:
 		command := &commandv1.RecordFollowUp{Decision: summaryDecision, Step: step, Reason: ClearText("Motivo"), Day: historyDay(day)}

@@ -51,7 +51,7 @@ func (y *drawnYear) takeTask(o *modelOutcome, due string) *modelTask {
 }
 
 func (y *drawnYear) review(task *modelTask, step eventv1.FollowUpStep) bool {
-	y.send(y.noteTaker, &commandv1.ReviewTask{Number: task.number, InSession: y.current.id, Step: step})
+	y.send(y.noteTaker, &commandv1.ReviewTask{Number: task.number, InSession: y.current.id, Step: step, DecisionDone: true})
 	task.reviews[y.current], task.done = step, step == stepDone
 	return true
 }
@@ -76,7 +76,7 @@ func (y *drawnYear) endTask(end eventv1.TaskEnd) bool {
 	if person, found := drawOne(y, task.people, y.hasDevice); found && end == eventv1.TaskEnd_TASK_END_DONE {
 		sender = y.devices[person]
 	}
-	y.send(sender, &commandv1.EndTask{Number: task.number, End: end})
+	y.send(sender, &commandv1.EndTask{Number: task.number, End: end, DecisionDone: true})
 	task.done, task.dropped = end == eventv1.TaskEnd_TASK_END_DONE, end == eventv1.TaskEnd_TASK_END_DROPPED
 	return true
 }

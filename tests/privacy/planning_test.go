@@ -78,7 +78,7 @@ func TestTopicWithdrawnEarlyReachesNoOtherMember(t *testing.T) {
 	srv.Operator().Evaluator("Eva").ExpectPage(group+"/items", nil, http.StatusOK, "zittisce", "!Nadia", "!Piero")
 }
 
-func TestProgramsOpeningDropsAWithdrawnItem(t *testing.T) {
+func TestOperatorsAgendaLacksAWithdrawnItem(t *testing.T) {
 	t.Parallel()
 
 	const topic = Orari + ":ritirato"
@@ -90,11 +90,15 @@ func TestProgramsOpeningDropsAWithdrawnItem(t *testing.T) {
 		&commandv1.SetAgenda{Workspace: DSM, Session: plannedSession, Items: []string{topic}},
 		&commandv1.WithdrawItem{Workspace: DSM, Item: topic})
 
-	program.SendAll(&commandv1.OpenSession{Workspace: DSM, Session: plannedSession})
-	opened := MustCallAs[apiv1.SessionView](program, &apiv1.GetSessionRequest{Workspace: DSM, Session: plannedSession})
-	if len(opened.Items) > 0 {
-		t.Errorf("the agenda has %v, want no item", opened.Items)
+	expectNoItem := func(when string) {
+		view := MustCallAs[apiv1.SessionView](program, &apiv1.GetSessionRequest{Workspace: DSM, Session: plannedSession})
+		if len(view.Items) > 0 {
+			t.Errorf("%s the agenda has %v, want no item", when, view.Items)
+		}
 	}
+	expectNoItem("before the opening")
+	program.SendAll(&commandv1.OpenSession{Workspace: DSM, Session: plannedSession})
+	expectNoItem("after the opening")
 }
 
 func TestPlaceWithWebAddressStaysInTheGroup(t *testing.T) {

@@ -266,7 +266,6 @@ var notReleased = cmp.Options{
 	protocmp.Transform(), protocmp.IgnoreMessages(&timestamppb.Timestamp{}, &apiv1.ReceivedDepartment{}),
 	protocmp.IgnoreFields(&apiv1.ListRoleLedgerResponse{}, "received"),
 	protocmp.IgnoreFields(&apiv1.GetTable3Response{}, "received"),
-	protocmp.IgnoreFields(&apiv1.LedgerRow{}, "best_decision", "worst_decision"),
 	protocmp.IgnoreFields(&apiv1.Basis{}, "users", "users_incomplete"),
 }
 

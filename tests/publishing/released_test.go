@@ -40,7 +40,8 @@ var correctedResults = map[string]*regexp.Regexp{
 
 // retiredResults matches what the changelog has removed: a method, the names of earlier rules, the overall role, and
 // Table 3's shares of departments without tools.
-var retiredResults = regexp.MustCompile(`/GetFigures\?|\.rules$|/ListRoleLedger\?.*\.rows\[\d+\]\.role$` +
+var retiredResults = regexp.MustCompile(`/GetFigures\?|\.rules$` +
+	`|/ListRoleLedger\?.*\.rows\[\d+\]\.(role|(best|worst)(Decision)?)$` +
 	`|/GetTable3\?.*\.rows\[[456]\]\.\w+$`)
 
 func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {

@@ -74,6 +74,7 @@ func recordRequests(server *NodeServer) {
 		report("bus", second, eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART, ClearText("Ada Selva drives once a month")),
 		&commandv1.ReviewTask{
 			Workspace: ws, Initiative: "g", Number: 1, InSession: second, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE,
+			DecisionDone: true,
 		},
 		&commandv1.NoteMissedDeadline{Workspace: ws, Decision: first + ":desk", LongWait: true})
 }

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -98,7 +99,9 @@ var stepSequels = []Sequel{
 		s.inNextMeeting(func(session string) {
 			done := s.step(followup.StepDone)
 			done.InSession = session
-			s.lead(&commandv1.AdoptMinutes{Workspace: s.Workspace, Session: s.Session, InSession: session}, done)
+			s.lead(&commandv1.AdoptMinutes{
+				Workspace: s.Workspace, Session: s.Session, InSession: session, Read: decidertest.LatestMinutes(),
+			}, done)
 		})
 	}},
 	{Name: "doubted", On: ByVote, Exception: "a doubt", play: func(s *stage) {
@@ -111,7 +114,9 @@ var requestSequels = []Sequel{
 	{Name: "the management's own no", On: VotedRequest, play: func(s *stage) {
 		s.lead(&commandv1.ExplainRequest{Workspace: s.Workspace, Initiative: s.Group, Decision: s.ID, Reason: ClearText("Serve.")},
 			&commandv1.RequestConfirmation{Workspace: s.Workspace, Decision: s.ID, Confirmer: s.Absent})
-		s.send(member(s.Absent), &commandv1.AnswerConfirmation{Workspace: s.Workspace, Decision: s.ID, Reason: ClearText("Costa.")})
+		s.send(member(s.Absent), &commandv1.AnswerConfirmation{
+			Workspace: s.Workspace, Decision: s.ID, Step: followup.StepNo, Reason: ClearText("Costa."),
+		})
 	}},
 	{Name: "a letter", On: ByOneMember, play: func(s *stage) {
 		letter := strings.TrimPrefix(s.Session, "casa:")
@@ -197,6 +202,7 @@ var otherSequels = []Sequel{
 			Due: s.inDays(daysToCarryOut),
 		}, &commandv1.EndTask{
 			Workspace: s.Workspace, Initiative: s.Group, Number: uint32(len(group.Tasks) + 1), End: eventv1.TaskEnd_TASK_END_DONE,
+			DecisionDone: true,
 		})
 	}},
 	{Name: "a finished task that leaves the decision open", On: ByVote, play: func(s *stage) {
@@ -206,7 +212,6 @@ var otherSequels = []Sequel{
 			Due: s.inDays(daysToCarryOut),
 		}, &commandv1.EndTask{
 			Workspace: s.Workspace, Initiative: s.Group, Number: uint32(len(group.Tasks) + 1), End: eventv1.TaskEnd_TASK_END_DONE,
-			DecisionDone: new(false),
 		})
 	}},
 	{Name: "corrected contributions", On: ByVote, play: func(s *stage) {

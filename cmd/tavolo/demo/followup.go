@@ -70,7 +70,7 @@ func (b *commandBuilder) reportTasks(session string, weeksAgo int) {
 		if task.DoneWeeksAgo == weeksAgo {
 			b.addAsNoteTaker(&commandv1.ReviewTask{
 				Workspace: Workspace, Initiative: Initiative, Number: uint32(i + 1), InSession: session,
-				Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE,
+				Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE, DecisionDone: true,
 			})
 		}
 	}

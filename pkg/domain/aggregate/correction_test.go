@@ -108,7 +108,9 @@ func TestCorrectedDecisionStillFollowsItsTasks(t *testing.T) {
 	e := eveningWith(t, agreement(groupDecides))
 	e.takeTaskAsEarlierVersion("2099-01-01")
 	e.beginSecondMeeting()
-	review := &commandv1.ReviewTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut}
+	review := &commandv1.ReviewTask{
+		Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut, DecisionDone: true,
+	}
 	e.must(review)
 
 	e.must(correctionFromFile(false, e.decision(d1).Acts...))

@@ -72,7 +72,7 @@ type drawing struct {
 	id   string
 	kind int
 	now  time.Time
-	// onlyReleased draws nothing but RecordAct, as a program of the first release does.
+	// onlyReleased draws nothing but acts without WrittenAt, as the first release stored them.
 	onlyReleased bool
 	played       []*commandv1.Command
 	accepted     map[string]int
@@ -171,7 +171,12 @@ func (d *drawing) releasedAct() *commandv1.Command {
 	if act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && d.decision(d.id).Request() == nil && !d.onlyReleased {
 		act = &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN, By: "u2"}
 	}
-	return d.byGroup(&commandv1.RecordAct{Workspace: "dsm", Decision: d.id, Act: act})
+
+	c := &commandv1.RecordAct{Workspace: "dsm", Decision: d.id, Act: act}
+	if d.onlyReleased || d.oneIn(2) {
+		return decidertest.Command(c) // without a sender, the act gets no WrittenAt
+	}
+	return d.byGroup(c)
 }
 
 func (d *drawing) ofManagement() *commandv1.Command {
@@ -201,7 +206,7 @@ func (d *drawing) takeBackAny(link string) *commandv1.TakeBackStep {
 func (d *drawing) aboutTasks() proto.Message {
 	task, number := taskOfDecision(oneOf(d, "", d.dayIn(2))), oneOf[uint32](d, 1, 1, 2)
 	task.Decision = d.id
-	decisionDone := oneOf(d, nil, new(false), new(true))
+	decisionDone := !d.oneIn(3)
 	return oneOf[proto.Message](d, task, task,
 		&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: number, Due: &task.Due},
 		&commandv1.EndTask{

@@ -218,7 +218,9 @@ func TestDecisionIsDoneWhenItsTasksAre(t *testing.T) {
 	review := &commandv1.ReviewTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut}
 	e.must(review)
 	e.wantLabel(decision.LabelDecided)
-	e.must(&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 2, End: eventv1.TaskEnd_TASK_END_DONE})
+	e.must(&commandv1.EndTask{
+		Workspace: "dsm", Initiative: "csm", Number: 2, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: true,
+	})
 	e.wantLabel(decision.LabelDone)
 
 	review.Step = 0
@@ -242,7 +244,7 @@ func TestTasksDueDateIsNotTheDecisions(t *testing.T) {
 		}
 
 		e.must(&commandv1.EndTask{
-			Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: new(false),
+			Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DONE,
 		})
 		if acts := e.decision(d1).Acts; len(acts) != steps {
 			t.Errorf("acts = %v, want only the %d of the agreement", acts, steps)
@@ -263,14 +265,14 @@ func (e evening) takeTaskAsEarlierVersion(due string) {
 
 func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
 	t.Parallel()
-	tick := func(number uint32, decisionDone *bool) *commandv1.EndTask {
+	tick := func(number uint32, decisionDone bool) *commandv1.EndTask {
 		return &commandv1.EndTask{
 			Workspace: "dsm", Initiative: "csm", Number: number, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: decisionDone,
 		}
 	}
 	review := func(number uint32, step followup.Step, decisionDone bool) *commandv1.ReviewTask {
 		return &commandv1.ReviewTask{
-			Workspace: "dsm", Initiative: "csm", Number: number, InSession: "csm:s2", Step: step, DecisionDone: &decisionDone,
+			Workspace: "dsm", Initiative: "csm", Number: number, InSession: "csm:s2", Step: step, DecisionDone: decisionDone,
 		}
 	}
 	drop := &commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 2, End: eventv1.TaskEnd_TASK_END_DROPPED}
@@ -286,13 +288,13 @@ func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
 		"the yes is taken back":         {[]proto.Message{onlyTask, both, onlyTask}, false},
 		"the tick is taken back":        {[]proto.Message{onlyTask, both, review(2, 0, false)}, false},
 		"the last task is dropped":      {[]proto.Message{both, review(2, 0, false), drop}, false},
-		"a program finishes the last":   {[]proto.Message{tick(2, nil)}, true},
-		"a member says yes":             {[]proto.Message{byMember("u1", tick(2, new(true)))}, true},
-		"a yes from an older screen":    {[]proto.Message{onlyTask, tick(2, new(true))}, true},
-		"late ticks leave an older yes": {[]proto.Message{tick(2, new(true)), onlyTask, tick(2, new(false))}, true},
+		"a program says nothing":        {[]proto.Message{endTask(2, eventv1.TaskEnd_TASK_END_DONE)}, false},
+		"a member says yes":             {[]proto.Message{byMember("u1", tick(2, true))}, true},
+		"a yes from an older screen":    {[]proto.Message{onlyTask, tick(2, true)}, true},
+		"late ticks leave an older yes": {[]proto.Message{tick(2, true), onlyTask, tick(2, false)}, true},
 	} {
 		e := eveningWith(t, agreement(groupDecides))
-		e.must(taskOfDecision("2099-01-01"), taskOfDecision(""), tick(1, new(false)))
+		e.must(taskOfDecision("2099-01-01"), taskOfDecision(""), tick(1, false))
 		e.beginSecondMeeting()
 		for _, command := range c.commands {
 			e.must(command)
@@ -313,7 +315,7 @@ func TestStoredDayOfATaskFollowsItsTasks(t *testing.T) {
 	e.wantLabel(decision.LabelOverdue)
 
 	tick := &commandv1.ReviewTask{
-		Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut, DecisionDone: new(false),
+		Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut,
 	}
 	e.must(tick)
 	e.wantLabel(decision.LabelDecided)

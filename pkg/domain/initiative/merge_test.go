@@ -72,7 +72,8 @@ func TestMergedParticipant_KeepsTheirTasks(t *testing.T) {
 	taken := &eventv1.TaskTaken{Number: 1, Text: sealed, Participant: "u2"}
 	done := asParticipant("u1", endTask(taskDone))
 	scenario(t).Given(opened, u1, u2, taken).When(done).Refused("initiative/task-of-another")
-	scenario(t).Given(opened, u1, u2, taken, mergedTwo).When(done).Then(&eventv1.TaskEnded{Number: 1, End: taskDone})
+	scenario(t).Given(opened, u1, u2, taken, mergedTwo).When(done).
+		Then(&eventv1.TaskEnded{Number: 1, End: taskDone, LeavesDecisionOpen: true})
 }
 
 func TestErasedFirstSeat_HidesTheDuplicatesWordsOnlyAfterANo(t *testing.T) {

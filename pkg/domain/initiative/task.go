@@ -238,7 +238,7 @@ func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Messa
 	switch {
 	case c.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED:
 		return nil, decider.Refuse("initiative/task-end")
-	case c.End == eventv1.TaskEnd_TASK_END_DONE && (c.End != task.End || c.GetDecisionDone() && task.leavesDecisionOpen):
+	case c.End == eventv1.TaskEnd_TASK_END_DONE && (c.End != task.End || c.DecisionDone && task.leavesDecisionOpen):
 		return taskDone(c.Number, c.DecisionDone), nil
 	case c.End == task.End:
 		return nil, nil
@@ -251,11 +251,8 @@ func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Messa
 	return &eventv1.TaskEnded{Number: c.Number, End: c.End}, nil
 }
 
-// taskDone lets a task carry out its decision unless the sender denies that, because released programs say nothing.
-func taskDone(number uint32, isDecisionDone *bool) *eventv1.TaskEnded {
-	return &eventv1.TaskEnded{
-		Number: number, End: eventv1.TaskEnd_TASK_END_DONE, LeavesDecisionOpen: isDecisionDone != nil && !*isDecisionDone,
-	}
+func taskDone(number uint32, isDecisionDone bool) *eventv1.TaskEnded {
+	return &eventv1.TaskEnded{Number: number, End: eventv1.TaskEnd_TASK_END_DONE, LeavesDecisionOpen: !isDecisionDone}
 }
 
 // givenBack returns the event by which one person leaves a task. The others keep it.

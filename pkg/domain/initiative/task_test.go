@@ -34,7 +34,7 @@ func TestTaskIsTakenChangedAndDone(t *testing.T) {
 		Text: words, Participant: "u1", Due: "2026-04-01", Session: "csm:s1", Item: "csm:i1",
 	})).Then(taken)
 
-	given, done := scenario(t).Given(opened, u1, taken), &eventv1.TaskEnded{Number: 1, End: taskDone}
+	given, done := scenario(t).Given(opened, u1, taken), &eventv1.TaskEnded{Number: 1, End: taskDone, LeavesDecisionOpen: true}
 	given.When(asParticipant("u1", takeTask("u1", "2026-04-08"))).
 		Then(&eventv1.TaskTaken{Number: 1, Participant: "u1", Due: "2026-04-08", Session: "csm:s1", Item: "csm:i1"})
 	given.When(asParticipant("u1", takeTask("u1", "2026-04-01"))).Then()

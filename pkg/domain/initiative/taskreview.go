@@ -52,8 +52,8 @@ func (s *State) reviewTask(c *commandv1.ReviewTask, actor *eventv1.Actor) ([]pro
 
 	isDone, isRepeated := c.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE, task.ReviewIn(c.InSession).Step == c.Step
 	// A meeting's first tick may not know that a member has called the decision done, and must not undo that.
-	answersAnew := isDone && task.End == eventv1.TaskEnd_TASK_END_DONE && task.Decision != "" && c.DecisionDone != nil &&
-		*c.DecisionDone != s.TaskProgress(task.Decision).AllDone && (isRepeated || *c.DecisionDone)
+	answersAnew := isDone && task.End == eventv1.TaskEnd_TASK_END_DONE && task.Decision != "" &&
+		c.DecisionDone != s.TaskProgress(task.Decision).AllDone && (isRepeated || c.DecisionDone)
 
 	switch {
 	case c.Step != 0 && c.Step != eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET && !isDone:

@@ -23,9 +23,6 @@ type Summary struct {
 	// Role is the median of the roles that a person or a group had. It is Other (undetermined) if there are too few
 	// decisions, or if decisions with an undetermined role are at least half of them.
 	Role Role
-	// Best and Worst are the most and the least influential role in any counted decision, on the scale None <
-	// Consultative < Decisive. They are empty if no role could be determined.
-	Best, Worst Role
 	// Included is the number of decisions from which the median role was computed.
 	Included int
 	// Distribution says how often each role occurs among the decisions from which the median was computed.
@@ -43,9 +40,6 @@ func (r Reason) Unknown() bool { return r == Erased || r == CapacityUndeclared }
 func (r Reason) Excludes() bool {
 	return r == Erased || r == NoRule || r == NoDecision || r == CapacityUndeclared
 }
-
-// rolesAscending lists the roles from lowest to highest.
-var rolesAscending = []Role{None, Consultative, Decisive}
 
 // Median returns the median of the roles that a person or a group had: the highest role reached in at least
 // half of the decisions. With fewer than minDecisions usable decisions, the role is Other (undetermined). If
@@ -65,13 +59,6 @@ func Median(tallies []Tally, minDecisions int) Summary {
 	}
 
 	counts := summary.Distribution
-	for _, r := range rolesAscending {
-		if counts[r] > 0 {
-			summary.Worst = cmp.Or(summary.Worst, r)
-			summary.Best = r
-		}
-	}
-
 	reachesHalf := func(n int) bool { return 2*n >= summary.Included }
 	switch {
 	case summary.Included < max(minDecisions, 1), reachesHalf(counts[Other]):

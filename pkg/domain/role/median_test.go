@@ -62,17 +62,14 @@ func TestMedian_IsHeldInHalfOfTheDecisions(t *testing.T) {
 	}
 }
 
-func TestMedian_HasRangeAndDistribution(t *testing.T) {
+func TestMedian_HasDistribution(t *testing.T) {
 	t.Parallel()
 	got := role.Median(append(decisions("DCCNXXL"), role.Tally{Role: role.Other, Reason: role.Erased, N: 1}), 0)
-	if got.Best != role.Decisive || got.Worst != role.None || got.Role != role.Consultative {
-		t.Errorf("got %s between %s and %s, want consultative between none and decisive", got.Role, got.Worst, got.Best)
+	if got.Role != role.Consultative {
+		t.Errorf("got %s, want consultative", got.Role)
 	}
 	if got.Distribution[role.Consultative] != 2 || got.Distribution[role.Other] != 1 || got.Excluded[role.NoDecision] != 2 || got.Excluded[role.Erased] != 1 || len(got.Excluded) != 2 {
 		t.Errorf("got %v and excluded %v, want 2 consultative, 1 other, 2 no_decision, 1 erased", got.Distribution, got.Excluded)
-	}
-	if none := role.Median(decisions("XL"), 0); none.Best != "" || none.Worst != "" {
-		t.Errorf("range of only other roles = %q to %q, want none", none.Worst, none.Best)
 	}
 }
 
@@ -140,7 +137,7 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 		}
 
 		reordered := role.Median(rapid.Permutation(list).Draw(t, "order"), 0)
-		if reordered.Role != got.Role || reordered.Best != got.Best || reordered.Worst != got.Worst {
+		if reordered.Role != got.Role {
 			t.Fatalf("Median in another order = %+v, want %+v", reordered, got)
 		}
 	})

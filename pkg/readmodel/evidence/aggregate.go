@@ -12,9 +12,6 @@ type Aggregate struct {
 	role.Summary
 	// Key labels this statistical summary with what its decisions have in common, for example their department.
 	Key string
-	// BestDecision is the latest decision in which the person or group had their strongest role, and WorstDecision the
-	// latest in which they had their weakest role. Each is "workspace/id", or empty if there is none.
-	BestDecision, WorstDecision string
 	// Reasons counts the usable decisions of this summary by why the person or group had their role.
 	Reasons map[role.Reason]int
 	// TooFew is true if there are too few usable decisions for a median. The role is then Other.
@@ -31,9 +28,7 @@ func Summarize(key string, lines []Line) Aggregate {
 	}
 
 	const minIncluded = 1
-	result := OverTallies(key, tallies, minIncluded)
-	result.BestDecision, result.WorstDecision = latestDecision(lines, result.Best), latestDecision(lines, result.Worst)
-	return result
+	return OverTallies(key, tallies, minIncluded)
 }
 
 // OverTallies computes the median of the roles (none < consultative < decisive), given how many decisions had each
@@ -53,27 +48,6 @@ func OverTallies(key string, tallies []role.Tally, minIncluded int) Aggregate {
 	}
 
 	return result
-}
-
-// latestDecision returns the latest decision in which a person or group had the wanted role, as "workspace/id", or "".
-// Each line gives their role in one decision. It skips decisions with unusable data.
-func latestDecision(lines []Line, wanted role.Role) string {
-	var latest *Line
-	for i := range lines {
-		line := &lines[i]
-		if wanted == "" || line.Role != wanted || line.Reason.Excludes() {
-			continue
-		}
-		if latest == nil || line.ClosedAt.After(latest.ClosedAt) {
-			latest = line
-		}
-	}
-
-	if latest == nil {
-		return ""
-	}
-
-	return latest.Workspace + "/" + latest.Decision
 }
 
 // Share returns the share of the given role among the decisions that are included in the median.

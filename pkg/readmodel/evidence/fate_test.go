@@ -98,7 +98,9 @@ func (i liveItem) addTask(date, due string) (finish func(date string)) {
 		}
 	}
 	return func(date string) {
-		i.on(date, &commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: number, End: eventv1.TaskEnd_TASK_END_DONE})
+		i.on(date, &commandv1.EndTask{
+			Workspace: "dsm", Initiative: "csm", Number: number, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: true,
+		})
 	}
 }
 

@@ -325,7 +325,6 @@ func RestrictSession(reader *Reader, req *apiv1.GetSessionRequest) {
 
 	// Always fetch the voter lists for evaluators, because the lists determine which vote counts may be disclosed.
 	req.WithoutLists = req.WithoutLists && !reader.IsEvaluator
-	req.WithWithdrawn = reader.caller.Operator // as released programs expect
 }
 
 // restrictStatisticsFilter makes a statistics query omit everything that could reveal a vote, unless the reader is a

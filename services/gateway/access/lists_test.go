@@ -47,12 +47,10 @@ func TestQueriesAskOnlyForWhatOneMayRead(t *testing.T) {
 		members | anEvaluator | anEvaluatingProgram: `period: {for_evaluators: true} with_rows: true with_attendance: true`,
 		aFiguresToken: `period: {for_evaluators: true}`,
 	})
-	checkRestriction(t, "a meeting", RestrictSession, `seat_of: "ada" with_withdrawn: true`,
-		becomes{readers &^ theOperator: ``, theOperator: `with_withdrawn: true`})
+	checkRestriction(t, "a meeting", RestrictSession, `seat_of: "ada"`, becomes{readers: ``})
 	checkRestriction(t, "a meeting's short form", RestrictSession, `few_seats: true without_lists: true`, becomes{
 		seatedMembers: `few_seats: true without_lists: true seat_of: "me"`,
 		evaluators:    ``,
-		theOperator:   `few_seats: true without_lists: true with_withdrawn: true`,
 	})
 }
 

@@ -180,7 +180,7 @@ test("A guest's task belongs to the item's one decision, and stays in the minute
   const its = { initiative: committee.initiative, number: 1 };
   const minutes = `${meeting.path}/minutes`;
   const agreed = await read(minutes, await committee.call("SessionService/CloseSession", { session: meeting.session }));
-  const done = await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DONE" });
+  const done = await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DONE", decisionDone: true });
   assert.match(await read(`/w/${workspace}/d/${decision}`, done), /Attuata.*Elena Sarti/s);
 
   await committee.call("InitiativeService/ChangeTask", { ...its, people: {}, due: "2099-05-06" });

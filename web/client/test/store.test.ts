@@ -30,6 +30,21 @@ async function openOn(disk: Disk): Promise<Store> {
 
 const states = (store: Store) => new Shelf(store, "ada").read().map(({ id, state }) => `${id} ${state}`);
 
+test("Entries of earlier versions keep their meaning", async () => {
+  const tick = { name: "InitiativeService/ReviewTask", about: "entry:g:2" };
+  const step = "FOLLOW_UP_STEP_DONE";
+  leave({
+    [outboxKey]: [
+      { id: "a", name: "SessionService/OpenSession", about: "", request: { session: "g:2", withoutWithdrawn: true } },
+      { id: "b", ...tick, request: { step } },
+      { id: "c", ...tick, request: { step, decisionDone: false } },
+    ],
+  });
+
+  const requests = new Shelf(await openOn(new Disk()), "ada").read().map(({ request }) => request);
+  assert.deepEqual(requests, [{ session: "g:2" }, { step, decisionDone: true }, { step, decisionDone: false }]);
+});
+
 test("Keys typed during a write share the next", async () => {
   const disk = new Disk();
   const store = new Store(disk);

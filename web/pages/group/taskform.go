@@ -221,7 +221,7 @@ func (s pageState) taskCommand(task *apiv1.TaskView, form forms.Submission) prot
 	if reason, endsTask := taskEndByAction[form.Act]; endsTask {
 		return &commandv1.EndTask{
 			Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, End: reason,
-			DecisionDone: new(form.Subject == decisionDoneToo),
+			DecisionDone: form.Subject == decisionDoneToo,
 		}
 	}
 

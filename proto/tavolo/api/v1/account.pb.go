@@ -853,8 +853,6 @@ type ConfirmReturnRequest struct {
 	ReturnId string `protobuf:"bytes,3,opt,name=return_id,json=returnId,proto3" json:"return_id,omitempty"`
 	// Pseudonym of the participant. Empty: the person is unknown.
 	Participant string `protobuf:"bytes,4,opt,name=participant,proto3" json:"participant,omitempty"`
-	// Ignored: a member who leads a session in place of the facilitators cannot confirm a person.
-	Session string `protobuf:"bytes,5,opt,name=session,proto3" json:"session,omitempty"`
 	// Lets these people in under names of their own, and ignores `return_id` and `participant`. The ids are from
 	// SeatClaim.newcomer_id, 100 at most.
 	NewcomerIds   []string `protobuf:"bytes,2100,rep,name=newcomer_ids,json=newcomerIds,proto3" json:"newcomer_ids,omitempty"`
@@ -916,13 +914,6 @@ func (x *ConfirmReturnRequest) GetReturnId() string {
 func (x *ConfirmReturnRequest) GetParticipant() string {
 	if x != nil {
 		return x.Participant
-	}
-	return ""
-}
-
-func (x *ConfirmReturnRequest) GetSession() string {
-	if x != nil {
-		return x.Session
 	}
 	return ""
 }
@@ -4071,16 +4062,15 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x17\n" +
 	"\x06shared\x18\xdc\x06 \x01(\bR\x06shared\x12\x1b\n" +
 	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\x12(\n" +
-	"\x0fends_evaluation\x18\xc2\r \x01(\bR\x0eendsEvaluation\"\xd1\x01\n" +
+	"\x0fends_evaluation\x18\xc2\r \x01(\bR\x0eendsEvaluation\"\xc6\x01\n" +
 	"\x14ConfirmReturnRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12\x1b\n" +
 	"\treturn_id\x18\x03 \x01(\tR\breturnId\x12 \n" +
-	"\vparticipant\x18\x04 \x01(\tR\vparticipant\x12\x18\n" +
-	"\asession\x18\x05 \x01(\tR\asession\x12\"\n" +
-	"\fnewcomer_ids\x18\xb4\x10 \x03(\tR\vnewcomerIds\"4\n" +
+	"\vparticipant\x18\x04 \x01(\tR\vparticipant\x12\"\n" +
+	"\fnewcomer_ids\x18\xb4\x10 \x03(\tR\vnewcomerIdsJ\x04\b\x05\x10\x06R\asession\"4\n" +
 	"\x15ConfirmReturnResponse\x12\x1b\n" +
 	"\badmitted\x18\xb4\x10 \x01(\rR\badmitted\"\xb4\x01\n" +
 	"\n" +

@@ -430,10 +430,6 @@ type LedgerRow struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
 	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	// The highest role.
-	Best string `protobuf:"bytes,3,opt,name=best,proto3" json:"best,omitempty"`
-	// The lowest role.
-	Worst string `protobuf:"bytes,4,opt,name=worst,proto3" json:"worst,omitempty"`
 	// Number of decisions that count.
 	Included uint32 `protobuf:"varint,5,opt,name=included,proto3" json:"included,omitempty"`
 	// Number of these by role.
@@ -444,10 +440,6 @@ type LedgerRow struct {
 	Reasons map[string]uint32 `protobuf:"bytes,8,rep,name=reasons,proto3" json:"reasons,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Share of each role among the included ones, in the order decisive, consultative, none, other.
 	Shares []*LedgerShare `protobuf:"bytes,11,rep,name=shares,proto3" json:"shares,omitempty"`
-	// Latest decision with the highest role, as workspace/id.
-	BestDecision string `protobuf:"bytes,12,opt,name=best_decision,json=bestDecision,proto3" json:"best_decision,omitempty"`
-	// Latest decision with the lowest role, as workspace/id.
-	WorstDecision string `protobuf:"bytes,13,opt,name=worst_decision,json=worstDecision,proto3" json:"worst_decision,omitempty"`
 	// Number of decisions excluded because the record does not say who took part.
 	Missing       uint32 `protobuf:"varint,16,opt,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -491,20 +483,6 @@ func (x *LedgerRow) GetKey() string {
 	return ""
 }
 
-func (x *LedgerRow) GetBest() string {
-	if x != nil {
-		return x.Best
-	}
-	return ""
-}
-
-func (x *LedgerRow) GetWorst() string {
-	if x != nil {
-		return x.Worst
-	}
-	return ""
-}
-
 func (x *LedgerRow) GetIncluded() uint32 {
 	if x != nil {
 		return x.Included
@@ -538,20 +516,6 @@ func (x *LedgerRow) GetShares() []*LedgerShare {
 		return x.Shares
 	}
 	return nil
-}
-
-func (x *LedgerRow) GetBestDecision() string {
-	if x != nil {
-		return x.BestDecision
-	}
-	return ""
-}
-
-func (x *LedgerRow) GetWorstDecision() string {
-	if x != nil {
-		return x.WorstDecision
-	}
-	return ""
 }
 
 func (x *LedgerRow) GetMissing() uint32 {
@@ -2966,18 +2930,14 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\bknown_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12=\n" +
 	"\breceived\x18\t \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\breceived\x12*\n" +
 	"\x11received_left_out\x18\n" +
-	" \x01(\rR\x0freceivedLeftOutJ\x04\b\x04\x10\x05R\tpartition\"\xf2\x05\n" +
+	" \x01(\rR\x0freceivedLeftOutJ\x04\b\x04\x10\x05R\tpartition\"\xc0\x05\n" +
 	"\tLedgerRow\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\tR\x03key\x12\x12\n" +
-	"\x04best\x18\x03 \x01(\tR\x04best\x12\x14\n" +
-	"\x05worst\x18\x04 \x01(\tR\x05worst\x12\x1a\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1a\n" +
 	"\bincluded\x18\x05 \x01(\rR\bincluded\x12N\n" +
 	"\fdistribution\x18\x06 \x03(\v2*.tavolo.api.v1.LedgerRow.DistributionEntryR\fdistribution\x12B\n" +
 	"\bexcluded\x18\a \x03(\v2&.tavolo.api.v1.LedgerRow.ExcludedEntryR\bexcluded\x12?\n" +
 	"\areasons\x18\b \x03(\v2%.tavolo.api.v1.LedgerRow.ReasonsEntryR\areasons\x122\n" +
-	"\x06shares\x18\v \x03(\v2\x1a.tavolo.api.v1.LedgerShareR\x06shares\x12#\n" +
-	"\rbest_decision\x18\f \x01(\tR\fbestDecision\x12%\n" +
-	"\x0eworst_decision\x18\r \x01(\tR\rworstDecision\x12\x18\n" +
+	"\x06shares\x18\v \x03(\v2\x1a.tavolo.api.v1.LedgerShareR\x06shares\x12\x18\n" +
 	"\amissing\x18\x10 \x01(\rR\amissing\x1a?\n" +
 	"\x11DistributionEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
@@ -2987,9 +2947,9 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\x1a:\n" +
 	"\fReasonsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\t\x10\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x04\b\t\x10\n" +
 	"J\x04\b\n" +
-	"\x10\vJ\x04\b\x0e\x10\x0fJ\x04\b\x0f\x10\x10J\x04\b\x11\x10\x12J\x04\b\x12\x10\x13R\x04roleR\tdecisionsR\x05rolesR\atoo_fewR\bfrequentR\x06lowestR\ahighest\"\xc6\x01\n" +
+	"\x10\vJ\x04\b\f\x10\rJ\x04\b\r\x10\x0eJ\x04\b\x0e\x10\x0fJ\x04\b\x0f\x10\x10J\x04\b\x11\x10\x12J\x04\b\x12\x10\x13R\x04roleR\x04bestR\x05worstR\tdecisionsR\x05rolesR\rbest_decisionR\x0eworst_decisionR\atoo_fewR\bfrequentR\x06lowestR\ahighest\"\xc6\x01\n" +
 	"\vLedgerShare\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\tR\x04role\x12/\n" +
 	"\x05share\x18\x02 \x01(\v2\x19.tavolo.api.v1.TableShareR\x05share\x128\n" +

@@ -229,8 +229,6 @@ type MarkRow struct {
 	Meetings uint32 `protobuf:"varint,3,opt,name=meetings,proto3" json:"meetings,omitempty"`
 	// Number of those that the person attended.
 	Attended uint32 `protobuf:"varint,4,opt,name=attended,proto3" json:"attended,omitempty"`
-	// Always false, because only a person who said yes to research has a row.
-	NotAsked bool `protobuf:"varint,5,opt,name=not_asked,json=notAsked,proto3" json:"not_asked,omitempty"`
 	// One cell for each column, in the same order.
 	Cells []*MarkCell `protobuf:"bytes,6,rep,name=cells,proto3" json:"cells,omitempty"`
 	// When the latest meeting that the person attended began, even if that was before the period. Unset: there is none.
@@ -295,13 +293,6 @@ func (x *MarkRow) GetAttended() uint32 {
 		return x.Attended
 	}
 	return 0
-}
-
-func (x *MarkRow) GetNotAsked() bool {
-	if x != nil {
-		return x.NotAsked
-	}
-	return false
 }
 
 func (x *MarkRow) GetCells() []*MarkCell {
@@ -556,15 +547,14 @@ const file_tavolo_api_v1_marks_proto_rawDesc = "" +
 	"\tdecisions\x18\x02 \x03(\v2\x1d.tavolo.api.v1.MarkedDecisionR\tdecisions\"S\n" +
 	"\x0eMarkedDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x121\n" +
-	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\x88\x02\n" +
+	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\xfc\x01\n" +
 	"\aMarkRow\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12\x1a\n" +
 	"\bmeetings\x18\x03 \x01(\rR\bmeetings\x12\x1a\n" +
-	"\battended\x18\x04 \x01(\rR\battended\x12\x1b\n" +
-	"\tnot_asked\x18\x05 \x01(\bR\bnotAsked\x12-\n" +
+	"\battended\x18\x04 \x01(\rR\battended\x12-\n" +
 	"\x05cells\x18\x06 \x03(\v2\x17.tavolo.api.v1.MarkCellR\x05cells\x12?\n" +
-	"\rlast_attended\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\flastAttended\"k\n" +
+	"\rlast_attended\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\flastAttendedJ\x04\b\x05\x10\x06R\tnot_asked\"k\n" +
 	"\bMarkCell\x12-\n" +
 	"\x05marks\x18\x01 \x03(\v2\x17.tavolo.api.v1.RoleMarkR\x05marks\x120\n" +
 	"\x06counts\x18\x02 \x03(\v2\x18.tavolo.api.v1.MarkCountR\x06counts\"\xc4\x01\n" +

@@ -2495,10 +2495,7 @@ type GetSessionRequest struct {
 	SeatOf string `protobuf:"bytes,621,opt,name=seat_of,json=seatOf,proto3" json:"seat_of,omitempty"`
 	// Returns the session as its minutes show it, with `SessionView.minutes_frame`. Once they are approved, that is the
 	// session at the time of the approval, less what was erased or withdrawn since.
-	ForMinutes bool `protobuf:"varint,105,opt,name=for_minutes,json=forMinutes,proto3" json:"for_minutes,omitempty"`
-	// Keeps the withdrawn items in the agenda of a session that has not begun. The gateway sets it for the operator, and
-	// ignores the client's value.
-	WithWithdrawn bool `protobuf:"varint,1500,opt,name=with_withdrawn,json=withWithdrawn,proto3" json:"with_withdrawn,omitempty"`
+	ForMinutes    bool `protobuf:"varint,105,opt,name=for_minutes,json=forMinutes,proto3" json:"for_minutes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2578,13 +2575,6 @@ func (x *GetSessionRequest) GetSeatOf() string {
 func (x *GetSessionRequest) GetForMinutes() bool {
 	if x != nil {
 		return x.ForMinutes
-	}
-	return false
-}
-
-func (x *GetSessionRequest) GetWithWithdrawn() bool {
-	if x != nil {
-		return x.WithWithdrawn
 	}
 	return false
 }
@@ -10853,7 +10843,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bimported\x18\xf9\n" +
 	" \x01(\bR\bimportedB\n" +
 	"\n" +
-	"\b_part_of\"\x9d\x02\n" +
+	"\b_part_of\"\x8d\x02\n" +
 	"\x11GetSessionRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -10862,8 +10852,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tfew_seats\x18\xec\x04 \x01(\bR\bfewSeats\x12\x18\n" +
 	"\aseat_of\x18\xed\x04 \x01(\tR\x06seatOf\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
-	"forMinutes\x12&\n" +
-	"\x0ewith_withdrawn\x18\xdc\v \x01(\bR\rwithWithdrawn\"\xee\x03\n" +
+	"forMinutesJ\x06\b\xdc\v\x10\xdd\vR\x0ewith_withdrawn\"\xee\x03\n" +
 	"\fMinutesFrame\x12\x1e\n" +
 	"\n" +
 	"department\x18\x01 \x01(\tR\n" +

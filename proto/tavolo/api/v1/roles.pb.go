@@ -1967,10 +1967,6 @@ type RoleSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The view: users:strict or users:broad.
 	Who string `protobuf:"bytes,1,opt,name=who,proto3" json:"who,omitempty"`
-	// Highest role in any of the decisions.
-	Best string `protobuf:"bytes,3,opt,name=best,proto3" json:"best,omitempty"`
-	// Lowest role in any of the decisions.
-	Worst string `protobuf:"bytes,4,opt,name=worst,proto3" json:"worst,omitempty"`
 	// Number of included decisions.
 	Included uint32 `protobuf:"varint,5,opt,name=included,proto3" json:"included,omitempty"`
 	// Number of included decisions by role.
@@ -2016,20 +2012,6 @@ func (*RoleSummary) Descriptor() ([]byte, []int) {
 func (x *RoleSummary) GetWho() string {
 	if x != nil {
 		return x.Who
-	}
-	return ""
-}
-
-func (x *RoleSummary) GetBest() string {
-	if x != nil {
-		return x.Best
-	}
-	return ""
-}
-
-func (x *RoleSummary) GetWorst() string {
-	if x != nil {
-		return x.Worst
 	}
 	return ""
 }
@@ -2241,11 +2223,9 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x128\n" +
 	"\tsummaries\x18\x03 \x03(\v2\x1a.tavolo.api.v1.RoleSummaryR\tsummaries\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xb5\x03\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xa4\x03\n" +
 	"\vRoleSummary\x12\x10\n" +
-	"\x03who\x18\x01 \x01(\tR\x03who\x12\x12\n" +
-	"\x04best\x18\x03 \x01(\tR\x04best\x12\x14\n" +
-	"\x05worst\x18\x04 \x01(\tR\x05worst\x12\x1a\n" +
+	"\x03who\x18\x01 \x01(\tR\x03who\x12\x1a\n" +
 	"\bincluded\x18\x05 \x01(\rR\bincluded\x12P\n" +
 	"\fdistribution\x18\x06 \x03(\v2,.tavolo.api.v1.RoleSummary.DistributionEntryR\fdistribution\x12D\n" +
 	"\bexcluded\x18\a \x03(\v2(.tavolo.api.v1.RoleSummary.ExcludedEntryR\bexcluded\x12\x1c\n" +
@@ -2255,8 +2235,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\x1a;\n" +
 	"\rExcludedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\t\x10\n" +
-	"R\x04roleR\bfrequent*P\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x04\b\t\x10\n" +
+	"R\x04roleR\x04bestR\x05worstR\bfrequent*P\n" +
 	"\x06Origin\x12\x16\n" +
 	"\x12ORIGIN_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10ORIGIN_HELD_HERE\x10\x01\x12\x18\n" +

@@ -5254,11 +5254,9 @@ type OpenSession struct {
 	Unnamed map[string]uint32 `protobuf:"bytes,4,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The session took place at its planned start, and is written up now. The opening gets that time, and so does each
 	// entry until the session is closed. Its outcomes count as written down later, and no vote can be opened.
-	OnPlannedDay bool `protobuf:"varint,1400,opt,name=on_planned_day,json=onPlannedDay,proto3" json:"on_planned_day,omitempty"`
-	// Ignored, because every opening takes the withdrawn items off the agenda. Entries that wait in a browser can have it.
-	WithoutWithdrawn bool `protobuf:"varint,1500,opt,name=without_withdrawn,json=withoutWithdrawn,proto3" json:"without_withdrawn,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	OnPlannedDay  bool `protobuf:"varint,1400,opt,name=on_planned_day,json=onPlannedDay,proto3" json:"on_planned_day,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *OpenSession) Reset() {
@@ -5322,13 +5320,6 @@ func (x *OpenSession) GetUnnamed() map[string]uint32 {
 func (x *OpenSession) GetOnPlannedDay() bool {
 	if x != nil {
 		return x.OnPlannedDay
-	}
-	return false
-}
-
-func (x *OpenSession) GetWithoutWithdrawn() bool {
-	if x != nil {
-		return x.WithoutWithdrawn
 	}
 	return false
 }
@@ -8722,7 +8713,8 @@ func (x *SlipCount) GetTookPart() []string {
 	return nil
 }
 
-// RecordAct records a follow-up to the decision, such as its final act, an objection, or its implementation.
+// RecordAct records a follow-up to the decision, such as its final act, an objection, or its implementation. A step
+// must be among DecisionView.next_steps, and the latest one stands, as after RecordFollowUp.
 type RecordAct struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -8735,8 +8727,7 @@ type RecordAct struct {
 	Reason *Text `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The consent round to which an objector responds. See CastBallots. 0: not stated.
 	ConsentRound uint32 `protobuf:"varint,5,opt,name=consent_round,json=consentRound,proto3" json:"consent_round,omitempty"`
-	// Only with done and a delay, which the member who carries a decision out can report: see RecordFollowUp.day. The
-	// latest step then stands, as after RecordFollowUp. Empty: now.
+	// Only with a step: see RecordFollowUp.day. Empty: now.
 	Day           string `protobuf:"bytes,6,opt,name=day,proto3" json:"day,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10275,8 +10266,8 @@ type EndTask struct {
 	TakenIn string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
 	// The task is dropped because its meeting never agreed on it, so the draft minutes lose it too. Only for facilitators.
 	CorrectsMinutes bool `protobuf:"varint,1100,opt,name=corrects_minutes,json=correctsMinutes,proto3" json:"corrects_minutes,omitempty"`
-	// Only with TASK_END_DONE: whether the task's decision is done too, once it has no open task. Absent: it is.
-	DecisionDone  *bool `protobuf:"varint,1300,opt,name=decision_done,json=decisionDone,proto3,oneof" json:"decision_done,omitempty"`
+	// Only with TASK_END_DONE: whether the task's decision is done too, once it has no open task.
+	DecisionDone  bool `protobuf:"varint,1300,opt,name=decision_done,json=decisionDone,proto3" json:"decision_done,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10354,8 +10345,8 @@ func (x *EndTask) GetCorrectsMinutes() bool {
 }
 
 func (x *EndTask) GetDecisionDone() bool {
-	if x != nil && x.DecisionDone != nil {
-		return *x.DecisionDone
+	if x != nil {
+		return x.DecisionDone
 	}
 	return false
 }
@@ -13074,18 +13065,17 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x14\n" +
-	"\x05group\x18\x04 \x01(\tR\x05group\"\xba\x02\n" +
+	"\x05group\x18\x04 \x01(\tR\x05group\"\xa7\x02\n" +
 	"\vOpenSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12\x1b\n" +
 	"\twhole_day\x18\x03 \x01(\bR\bwholeDay\x12E\n" +
 	"\aunnamed\x18\x04 \x03(\v2+.tavolo.command.v1.OpenSession.UnnamedEntryR\aunnamed\x12%\n" +
 	"\x0eon_planned_day\x18\xf8\n" +
-	" \x01(\bR\fonPlannedDay\x12,\n" +
-	"\x11without_withdrawn\x18\xdc\v \x01(\bR\x10withoutWithdrawn\x1a:\n" +
+	" \x01(\bR\fonPlannedDay\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x83\x01\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x06\b\xdc\v\x10\xdd\vR\x11without_withdrawn\"\x83\x01\n" +
 	"\rConfirmPerson\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -13478,7 +13468,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\asession\x18\a \x01(\tR\asession\x12\x12\n" +
 	"\x04item\x18\b \x01(\tR\x04item\x12\x17\n" +
 	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
-	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\x90\x02\n" +
+	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\xf9\x01\n" +
 	"\aEndTask\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -13487,10 +13477,9 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x06number\x18\x03 \x01(\rR\x06number\x12*\n" +
 	"\x03end\x18\x04 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\x12\x1a\n" +
 	"\btaken_in\x18\xac\a \x01(\tR\atakenIn\x12*\n" +
-	"\x10corrects_minutes\x18\xcc\b \x01(\bR\x0fcorrectsMinutes\x12)\n" +
+	"\x10corrects_minutes\x18\xcc\b \x01(\bR\x0fcorrectsMinutes\x12$\n" +
 	"\rdecision_done\x18\x94\n" +
-	" \x01(\bH\x00R\fdecisionDone\x88\x01\x01B\x10\n" +
-	"\x0e_decision_done\"\xd2\x02\n" +
+	" \x01(\bR\fdecisionDone\"\xd2\x02\n" +
 	"\x0fDescribeSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x123\n" +
@@ -14423,7 +14412,6 @@ func file_tavolo_command_v1_command_proto_init() {
 	}
 	file_tavolo_command_v1_command_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_command_v1_command_proto_msgTypes[87].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[91].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

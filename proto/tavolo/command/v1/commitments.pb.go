@@ -123,14 +123,12 @@ type AnswerConfirmation struct {
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// Full id of the decision.
 	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
-	// true: confirmed. false: refused.
-	Confirmed bool `protobuf:"varint,3,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
-	// The reason, which a refusal requires.
+	// The reason, which in part, no, answered and not yet require. Outsiders can read it, without names.
 	Reason *Text `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The secret of the link. Empty: the sender is signed in.
 	Link string `protobuf:"bytes,5,opt,name=link,proto3" json:"link,omitempty"`
-	// Yes, in part, no, answered or not yet, in place of `confirmed`. All but yes need a reason, which outsiders can then
-	// read without names. FOLLOW_UP_STEP_SENT: the request arrived only now, contrary to what was written down.
+	// Yes, in part, no, answered or not yet. Required. FOLLOW_UP_STEP_SENT: the request arrived only now, contrary to what
+	// was written down.
 	Step v1.FollowUpStep `protobuf:"varint,800,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
 	// Only with yes and in part: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
 	Due string `protobuf:"bytes,801,opt,name=due,proto3" json:"due,omitempty"`
@@ -188,13 +186,6 @@ func (x *AnswerConfirmation) GetDecision() string {
 		return x.Decision
 	}
 	return ""
-}
-
-func (x *AnswerConfirmation) GetConfirmed() bool {
-	if x != nil {
-		return x.Confirmed
-	}
-	return false
 }
 
 func (x *AnswerConfirmation) GetReason() *Text {
@@ -322,7 +313,7 @@ type AdoptMinutes struct {
 	// Takes back the approval that the later session recorded, while that session is open.
 	Undo bool `protobuf:"varint,800,opt,name=undo,proto3" json:"undo,omitempty"`
 	// The version that the later session read. The approval lapses if the minutes are no longer that version, or a member
-	// has denied or contested one of their decisions unseen. Absent: whatever is recorded now is approved.
+	// has denied or contested one of their decisions unseen. Required, except with `undo`.
 	Read          *MinutesRead `protobuf:"bytes,940,opt,name=read,proto3" json:"read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -396,7 +387,7 @@ func (x *AdoptMinutes) GetRead() *MinutesRead {
 // MinutesRead names a version of minutes, also one that only a device without a connection has.
 type MinutesRead struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Sequence number of the last commit that the device had. 0: none of these minutes.
+	// Sequence number of the last commit that the device had, such as SessionView.sequence. 0: none of these minutes.
 	Sequence uint64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// Ids of the device's own commands that it showed in addition.
 	Entries       []string `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
@@ -615,11 +606,10 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\tconfirmer\x18\x03 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x04 \x01(\tR\x03due\x12\x1b\n" +
 	"\tlink_hash\x18\x05 \x01(\fR\blinkHash\x12\x12\n" +
-	"\x04sent\x18} \x01(\bR\x04sent\"\x99\x03\n" +
+	"\x04sent\x18} \x01(\bR\x04sent\"\x8c\x03\n" +
 	"\x12AnswerConfirmation\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
-	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
-	"\tconfirmed\x18\x03 \x01(\bR\tconfirmed\x125\n" +
+	"\bdecision\x18\x02 \x01(\tR\bdecision\x125\n" +
 	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextB\x04\xf0\xfc\x18\x01R\x06reason\x12\x12\n" +
 	"\x04link\x18\x05 \x01(\tR\x04link\x122\n" +
 	"\x04step\x18\xa0\x06 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x11\n" +
@@ -627,7 +617,7 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\n" +
 	"other_body\x18\xe9\a \x01(\v2\x17.tavolo.command.v1.TextB\x10\x9a\xf4\x18\bratifier\xf0\xfc\x18\x01R\totherBody\x12\"\n" +
 	"\fafter_answer\x18\xea\a \x01(\x04R\vafterAnswer\x12*\n" +
-	"\x10wording_sequence\x18\xf6\x0e \x01(\x04R\x0fwordingSequence\"l\n" +
+	"\x10wording_sequence\x18\xf6\x0e \x01(\x04R\x0fwordingSequenceJ\x04\b\x03\x10\x04R\tconfirmed\"l\n" +
 	"\x12NoteMissedDeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +

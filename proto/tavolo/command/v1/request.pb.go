@@ -709,7 +709,7 @@ type ReviewTask struct {
 	// Id of the TakeTask command, in place of the task's number, which a device without a connection does not know.
 	TakenIn string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
 	// Only with FOLLOW_UP_STEP_DONE: see EndTask. The same review with the other value changes what the meeting said.
-	DecisionDone  *bool `protobuf:"varint,1300,opt,name=decision_done,json=decisionDone,proto3,oneof" json:"decision_done,omitempty"`
+	DecisionDone  bool `protobuf:"varint,1300,opt,name=decision_done,json=decisionDone,proto3" json:"decision_done,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -787,8 +787,8 @@ func (x *ReviewTask) GetTakenIn() string {
 }
 
 func (x *ReviewTask) GetDecisionDone() bool {
-	if x != nil && x.DecisionDone != nil {
-		return *x.DecisionDone
+	if x != nil {
+		return x.DecisionDone
 	}
 	return false
 }
@@ -865,7 +865,7 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\x04_due\"0\n" +
 	"\n" +
 	"TaskPeople\x12\"\n" +
-	"\fparticipants\x18\x01 \x03(\tR\fparticipants\"\x8d\x02\n" +
+	"\fparticipants\x18\x01 \x03(\tR\fparticipants\"\xf6\x01\n" +
 	"\n" +
 	"ReviewTask\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -876,10 +876,9 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\n" +
 	"in_session\x18\x04 \x01(\tR\tinSession\x121\n" +
 	"\x04step\x18\x05 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x1a\n" +
-	"\btaken_in\x18\xac\a \x01(\tR\atakenIn\x12)\n" +
+	"\btaken_in\x18\xac\a \x01(\tR\atakenIn\x12$\n" +
 	"\rdecision_done\x18\x94\n" +
-	" \x01(\bH\x00R\fdecisionDone\x88\x01\x01B\x10\n" +
-	"\x0e_decision_doneB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"
+	" \x01(\bR\fdecisionDoneB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"
 
 var (
 	file_tavolo_command_v1_request_proto_rawDescOnce sync.Once
@@ -932,7 +931,6 @@ func file_tavolo_command_v1_request_proto_init() {
 	file_tavolo_command_v1_text_proto_init()
 	file_tavolo_command_v1_request_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_command_v1_request_proto_msgTypes[5].OneofWrappers = []any{}
-	file_tavolo_command_v1_request_proto_msgTypes[7].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

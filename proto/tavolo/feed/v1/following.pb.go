@@ -564,10 +564,6 @@ func (x *FollowLinkRequest) GetStopAll() bool {
 // FollowLinkResponse says what the visit changed, and what the address follows afterwards.
 type FollowLinkResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Replaced by lists, and no longer set.
-	Follower *Follower `protobuf:"bytes,1,opt,name=follower,proto3" json:"follower,omitempty"`
-	// Replaced by lists, and no longer set.
-	Confirmed bool `protobuf:"varint,2,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
 	// The lists of the address, oldest first. Empty: the address is deleted, or the link has ended or never existed.
 	Lists []*FollowedList `protobuf:"bytes,3,rep,name=lists,proto3" json:"lists,omitempty"`
 	// Number of lists that this visit confirmed.
@@ -610,20 +606,6 @@ func (x *FollowLinkResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use FollowLinkResponse.ProtoReflect.Descriptor instead.
 func (*FollowLinkResponse) Descriptor() ([]byte, []int) {
 	return file_tavolo_feed_v1_following_proto_rawDescGZIP(), []int{7}
-}
-
-func (x *FollowLinkResponse) GetFollower() *Follower {
-	if x != nil {
-		return x.Follower
-	}
-	return nil
-}
-
-func (x *FollowLinkResponse) GetConfirmed() bool {
-	if x != nil {
-		return x.Confirmed
-	}
-	return false
 }
 
 func (x *FollowLinkResponse) GetLists() []*FollowedList {
@@ -764,15 +746,13 @@ const file_tavolo_feed_v1_following_proto_rawDesc = "" +
 	"\rconfirm_lists\x18\x04 \x03(\tR\fconfirmLists\x12\x1d\n" +
 	"\n" +
 	"stop_lists\x18\x05 \x03(\tR\tstopLists\x12\x19\n" +
-	"\bstop_all\x18\x06 \x01(\bR\astopAll\"\xcf\x02\n" +
-	"\x12FollowLinkResponse\x124\n" +
-	"\bfollower\x18\x01 \x01(\v2\x18.tavolo.feed.v1.FollowerR\bfollower\x12\x1c\n" +
-	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\x122\n" +
+	"\bstop_all\x18\x06 \x01(\bR\astopAll\"\x9c\x02\n" +
+	"\x12FollowLinkResponse\x122\n" +
 	"\x05lists\x18\x03 \x03(\v2\x1c.tavolo.feed.v1.FollowedListR\x05lists\x12'\n" +
 	"\x0fconfirmed_lists\x18\x04 \x01(\rR\x0econfirmedLists\x126\n" +
 	"\astopped\x18\x05 \x03(\v2\x1c.tavolo.feed.v1.FollowedListR\astopped\x12$\n" +
 	"\x0etoo_many_lists\x18\x06 \x01(\bR\ftooManyLists\x12*\n" +
-	"\x11too_many_requests\x18\a \x01(\bR\x0ftooManyRequests\"r\n" +
+	"\x11too_many_requests\x18\a \x01(\bR\x0ftooManyRequestsJ\x04\b\x01\x10\x02J\x04\b\x02\x10\x03R\bfollowerR\tconfirmed\"r\n" +
 	"\fFollowedList\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x124\n" +
 	"\bfollower\x18\x02 \x01(\v2\x18.tavolo.feed.v1.FollowerR\bfollower\x12\x1c\n" +
@@ -815,15 +795,14 @@ var file_tavolo_feed_v1_following_proto_depIdxs = []int32{
 	1,  // 2: tavolo.feed.v1.Follower.filter:type_name -> tavolo.feed.v1.PublicFilter
 	0,  // 3: tavolo.feed.v1.Follower.frequency:type_name -> tavolo.feed.v1.Frequency
 	4,  // 4: tavolo.feed.v1.FollowRequest.follower:type_name -> tavolo.feed.v1.Follower
-	4,  // 5: tavolo.feed.v1.FollowLinkResponse.follower:type_name -> tavolo.feed.v1.Follower
-	9,  // 6: tavolo.feed.v1.FollowLinkResponse.lists:type_name -> tavolo.feed.v1.FollowedList
-	9,  // 7: tavolo.feed.v1.FollowLinkResponse.stopped:type_name -> tavolo.feed.v1.FollowedList
-	4,  // 8: tavolo.feed.v1.FollowedList.follower:type_name -> tavolo.feed.v1.Follower
-	9,  // [9:9] is the sub-list for method output_type
-	9,  // [9:9] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	9,  // 5: tavolo.feed.v1.FollowLinkResponse.lists:type_name -> tavolo.feed.v1.FollowedList
+	9,  // 6: tavolo.feed.v1.FollowLinkResponse.stopped:type_name -> tavolo.feed.v1.FollowedList
+	4,  // 7: tavolo.feed.v1.FollowedList.follower:type_name -> tavolo.feed.v1.Follower
+	8,  // [8:8] is the sub-list for method output_type
+	8,  // [8:8] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_following_proto_init() }

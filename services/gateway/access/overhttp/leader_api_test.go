@@ -59,7 +59,7 @@ func TestTemporaryLeaderLeadsOnlyTheirSession(t *testing.T) {
 		{apipath.AccountServiceInvite, inGroup + `,"session":"orari:t"`},
 		{apipath.AccountServiceInvite, inGroup + `,"session":"orari:s","grant":"GRANT_FACILITATE"`},
 		{apipath.AccountServiceSetGrant, inGroup + `,"account":"a","grant":"GRANT_FACILITATE"`},
-		{apipath.AccountServiceConfirmReturn, inGroup + `,"session":"orari:s","returnId":"r","participant":"other"`},
+		{apipath.AccountServiceConfirmReturn, inGroup + `,"returnId":"r","participant":"other"`},
 		{apipath.AccountServiceMakeCard, inGroup + `,"participant":"other"`},
 		{apipath.AccountServiceMergeSeats, inGroup + `,"participant":"me","with":"other"`},
 	} {

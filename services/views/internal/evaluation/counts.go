@@ -197,52 +197,5 @@ func (s *selection) totalFromCounts(ctx context.Context, d department) (total ev
 		return total, false, err
 	}
 
-	total = evidence.OverTallies(d.ID, counts, anyNumber)
-	exampleByRole, err := query.latestDecisions(ctx, total.Best, total.Worst)
-	total.BestDecision, total.WorstDecision = exampleByRole[total.Best], exampleByRole[total.Worst]
-	return total, true, err
-}
-
-// latestDecisions finds two example decisions. best and worst are the strongest and the weakest role that the
-// stakeholder group had, such as decisive and none. The result maps each of the two roles to the "workspace/id" of the
-// latest decision with that role. The table "ledger" has one row per decision and stakeholder group ("who").
-func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role) (map[role.Role]string, error) {
-	if best == "" || len(c.initiatives) == 0 {
-		return nil, nil
-	}
-
-	args := []any{c.stakeholders, c.from, c.to, string(best), string(worst)} // ?1 to ?5
-	var filter string
-	if c.sessionKind != 0 {
-		filter = " AND ledger.kind = ?6"
-		args = append(args, c.sessionKind)
-	}
-	for _, id := range c.initiatives {
-		args = append(args, id)
-	}
-
-	return store.Cached(c.ws, fmt.Sprint("latest with ", filter, args), func() (map[role.Role]string, error) {
-		// The subquery x finds the latest closing time for each role (r) and initiative (i), with one index lookup
-		// each. A single condition on all initiatives would cause a scan. The joins then fetch the decisions' ids.
-		query := sqlq.On(ctx, c.ws.DB).Query(`SELECT x.role, a.key FROM (
-				SELECT r.column1 AS role, i.column1 AS initiative, (
-					SELECT closed_at FROM ledger INDEXED BY ledger_by_role WHERE who = ?1 AND initiative = i.column1
-						AND role = r.column1 AND closed_at >= ?2 AND closed_at < ?3`+filter+`
-					ORDER BY closed_at DESC LIMIT 1) AS closed_at
-				FROM (VALUES (?4) UNION VALUES (?5)) r CROSS JOIN (VALUES `+sqlq.Repeat("(?)", len(c.initiatives))+`) i
-			) x JOIN ledger ON who = ?1 AND ledger.closed_at = x.closed_at AND ledger.role = x.role
-				AND ledger.initiative = x.initiative`+filter+`
-			JOIN aggregate a ON a.id = decision ORDER BY ledger.closed_at DESC, decision`, args...)
-
-		latestByRole := map[role.Role]string{}
-		var rowRole role.Role
-		var id string
-		err := query.EachInto([]any{&rowRole, &id}, func() error {
-			if latestByRole[rowRole] == "" { // the first row of each role is the latest
-				latestByRole[rowRole] = c.ws.ID + "/" + id
-			}
-			return nil
-		})
-		return latestByRole, err
-	})
+	return evidence.OverTallies(d.ID, counts, anyNumber), true, nil
 }

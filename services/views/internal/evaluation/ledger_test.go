@@ -128,16 +128,13 @@ func TestListEvaluatedDecisions_FiltersByRole(t *testing.T) {
 	}
 }
 
-func TestLedgerRowNamesBestAndWorstDecision(t *testing.T) {
+func TestLedgerRowHasSharesWithIntervals(t *testing.T) {
 	t.Parallel()
 	server := viewstest.Departments(t, features...)
 	resp := viewstest.Call(server, query.ListRoleLedger,
 		&apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{CaughtUp: true}})
 
-	row := resp.Rows[0]
-	viewstest.Equal(t, "best and worst decision", []string{row.BestDecision, row.WorstDecision},
-		[]string{"dsm-a/csm:s1:d0", "dsm-a/csm:s1:d2"})
-	viewstest.Equal(t, "first share", row.Shares[0], &apiv1.LedgerShare{
+	viewstest.Equal(t, "first share", resp.Rows[0].Shares[0], &apiv1.LedgerShare{
 		Role: "decisive", Share: &apiv1.TableShare{N: 2, Of: 3, Percent: "66.7"},
 		Interval: &apiv1.TableInterval{Low: "20.8", High: "93.9"},
 	})

@@ -34,9 +34,7 @@ func differenceMessage(difference evidence.Difference, first, second evidence.Sh
 
 func ledgerRow(summary evidence.Aggregate) *apiv1.LedgerRow {
 	row := &apiv1.LedgerRow{
-		Key: summary.Key, Included: uint32(summary.Included),
-		Best: string(summary.Best), Worst: string(summary.Worst), Missing: uint32(summary.Missing()),
-		BestDecision: summary.BestDecision, WorstDecision: summary.WorstDecision,
+		Key: summary.Key, Included: uint32(summary.Included), Missing: uint32(summary.Missing()),
 		Distribution: present.Counts(summary.Distribution), Excluded: present.Counts(summary.Excluded),
 		Reasons: present.Counts(summary.Reasons),
 	}

@@ -92,7 +92,10 @@ func TestTheManagementsRefusalIsNewsLongAfterTheMeeting(t *testing.T) {
 	}
 
 	server.Now = server.Now.AddDate(0, 0, 90)
-	server.Do(&commandv1.AnswerConfirmation{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Reason: viewstest.Sealed("no")})
+	server.Do(&commandv1.AnswerConfirmation{
+		Workspace: "dsm", Decision: viewstest.FirstDecisionID, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO,
+		Reason: viewstest.Sealed("no"),
+	})
 	viewstest.Equal(t, "after the answer", states(), []string{"refused"})
 
 	server.Now = server.Now.AddDate(0, 0, 31)

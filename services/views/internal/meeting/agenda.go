@@ -67,7 +67,7 @@ func (r *sessionRecord) buildAgenda(req *apiv1.GetSessionRequest) (agenda []*age
 	entriesByItemID := map[string]*agendaItem{}
 	for _, id := range r.meeting.Session.Items {
 		storedItem := findByID(r.items, id)
-		if storedItem == nil || (!req.GetWithWithdrawn() && r.leavesAtOpening(storedItem)) {
+		if storedItem == nil || r.leavesAtOpening(storedItem) {
 			continue
 		}
 

@@ -239,8 +239,6 @@ func (q *Queries) summarise(
 		}
 
 		counts := role.Median(roles, role.LeastIncluded)
-		summary.Best = string(counts.Best)
-		summary.Worst = string(counts.Worst)
 		summary.Included = uint32(counts.Included)
 		summary.Distribution = present.Counts(counts.Distribution)
 		summary.Excluded = present.Counts(counts.Excluded)

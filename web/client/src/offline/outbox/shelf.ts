@@ -16,6 +16,20 @@ const mayWithhold = ({ state, about }: Unsent): boolean => state === "sending" &
 // that a ballot was unsent. A phone can end a page without telling it.
 const trace = ".lost";
 
+// An entry can wait through any upgrade. Up to 1.8.0 an opening had a field that is gone, and up to 1.2.0 a meeting's
+// tick also finished the task's decision without saying so.
+function upgraded(unsent: Unsent): Unsent {
+  if (unsent.name === "SessionService/OpenSession") {
+    const { withoutWithdrawn: _, ...request } = unsent.request as { withoutWithdrawn?: boolean };
+    return { ...unsent, request };
+  }
+
+  const isTick =
+    unsent.name === "InitiativeService/ReviewTask" &&
+    (unsent.request as { step?: string }).step === "FOLLOW_UP_STEP_DONE";
+  return isTick ? { ...unsent, request: { decisionDone: true, ...unsent.request } } : unsent;
+}
+
 export class Shelf {
   readonly prefix: string;
 
@@ -35,7 +49,7 @@ export class Shelf {
     return shelved
       .filter((one) => one !== undefined)
       .sort(([a], [b]) => a - b)
-      .map(([, unsent]) => unsent);
+      .map(([, unsent]) => upgraded(unsent));
   }
 
   write(list: Unsent[]): void {

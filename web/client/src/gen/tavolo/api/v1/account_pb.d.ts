@@ -404,13 +404,6 @@ export declare type ConfirmReturnRequestJson = {
   participant?: string;
 
   /**
-   * Ignored: a member who leads a session in place of the facilitators cannot confirm a person.
-   *
-   * @generated from field: string session = 5;
-   */
-  session?: string;
-
-  /**
    * Lets these people in under names of their own, and ignores `return_id` and `participant`. The ids are from
    * SeatClaim.newcomer_id, 100 at most.
    *

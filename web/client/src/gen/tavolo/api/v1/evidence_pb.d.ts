@@ -274,20 +274,6 @@ export declare type LedgerRowJson = {
   key?: string;
 
   /**
-   * The highest role.
-   *
-   * @generated from field: string best = 3;
-   */
-  best?: string;
-
-  /**
-   * The lowest role.
-   *
-   * @generated from field: string worst = 4;
-   */
-  worst?: string;
-
-  /**
    * Number of decisions that count.
    *
    * @generated from field: uint32 included = 5;
@@ -321,20 +307,6 @@ export declare type LedgerRowJson = {
    * @generated from field: repeated tavolo.api.v1.LedgerShare shares = 11;
    */
   shares?: LedgerShareJson[];
-
-  /**
-   * Latest decision with the highest role, as workspace/id.
-   *
-   * @generated from field: string best_decision = 12;
-   */
-  bestDecision?: string;
-
-  /**
-   * Latest decision with the lowest role, as workspace/id.
-   *
-   * @generated from field: string worst_decision = 13;
-   */
-  worstDecision?: string;
 
   /**
    * Number of decisions excluded because the record does not say who took part.

@@ -127,13 +127,6 @@ export declare type MarkRowJson = {
   attended?: number;
 
   /**
-   * Always false, because only a person who said yes to research has a row.
-   *
-   * @generated from field: bool not_asked = 5;
-   */
-  notAsked?: boolean;
-
-  /**
    * One cell for each column, in the same order.
    *
    * @generated from field: repeated tavolo.api.v1.MarkCell cells = 6;

@@ -1272,14 +1272,6 @@ export declare type GetSessionRequestJson = {
    * @generated from field: bool for_minutes = 105;
    */
   forMinutes?: boolean;
-
-  /**
-   * Keeps the withdrawn items in the agenda of a session that has not begun. The gateway sets it for the operator, and
-   * ignores the client's value.
-   *
-   * @generated from field: bool with_withdrawn = 1500;
-   */
-  withWithdrawn?: boolean;
 };
 
 /**

@@ -1149,20 +1149,6 @@ export declare type RoleSummaryJson = {
   who?: string;
 
   /**
-   * Highest role in any of the decisions.
-   *
-   * @generated from field: string best = 3;
-   */
-  best?: string;
-
-  /**
-   * Lowest role in any of the decisions.
-   *
-   * @generated from field: string worst = 4;
-   */
-  worst?: string;
-
-  /**
    * Number of included decisions.
    *
    * @generated from field: uint32 included = 5;

@@ -2464,13 +2464,6 @@ export declare type OpenSessionJson = {
    * @generated from field: bool on_planned_day = 1400;
    */
   onPlannedDay?: boolean;
-
-  /**
-   * Ignored, because every opening takes the withdrawn items off the agenda. Entries that wait in a browser can have it.
-   *
-   * @generated from field: bool without_withdrawn = 1500;
-   */
-  withoutWithdrawn?: boolean;
 };
 
 /**
@@ -4135,7 +4128,8 @@ export declare type SlipCountJson = {
 };
 
 /**
- * RecordAct records a follow-up to the decision, such as its final act, an objection, or its implementation.
+ * RecordAct records a follow-up to the decision, such as its final act, an objection, or its implementation. A step
+ * must be among DecisionView.next_steps, and the latest one stands, as after RecordFollowUp.
  *
  * @generated from message tavolo.command.v1.RecordAct
  */
@@ -4176,8 +4170,7 @@ export declare type RecordActJson = {
   consentRound?: number;
 
   /**
-   * Only with done and a delay, which the member who carries a decision out can report: see RecordFollowUp.day. The
-   * latest step then stands, as after RecordFollowUp. Empty: now.
+   * Only with a step: see RecordFollowUp.day. Empty: now.
    *
    * @generated from field: string day = 6;
    */
@@ -4969,9 +4962,9 @@ export declare type EndTaskJson = {
   correctsMinutes?: boolean;
 
   /**
-   * Only with TASK_END_DONE: whether the task's decision is done too, once it has no open task. Absent: it is.
+   * Only with TASK_END_DONE: whether the task's decision is done too, once it has no open task.
    *
-   * @generated from field: optional bool decision_done = 1300;
+   * @generated from field: bool decision_done = 1300;
    */
   decisionDone?: boolean;
 };

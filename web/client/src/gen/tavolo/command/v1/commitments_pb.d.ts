@@ -78,14 +78,7 @@ export declare type AnswerConfirmationJson = {
   decision?: string;
 
   /**
-   * true: confirmed. false: refused.
-   *
-   * @generated from field: bool confirmed = 3;
-   */
-  confirmed?: boolean;
-
-  /**
-   * The reason, which a refusal requires.
+   * The reason, which in part, no, answered and not yet require. Outsiders can read it, without names.
    *
    * @generated from field: tavolo.command.v1.Text reason = 4;
    */
@@ -99,8 +92,8 @@ export declare type AnswerConfirmationJson = {
   link?: string;
 
   /**
-   * Yes, in part, no, answered or not yet, in place of `confirmed`. All but yes need a reason, which outsiders can then
-   * read without names. FOLLOW_UP_STEP_SENT: the request arrived only now, contrary to what was written down.
+   * Yes, in part, no, answered or not yet. Required. FOLLOW_UP_STEP_SENT: the request arrived only now, contrary to what
+   * was written down.
    *
    * @generated from field: tavolo.event.v1.FollowUpStep step = 800;
    */
@@ -201,7 +194,7 @@ export declare type AdoptMinutesJson = {
 
   /**
    * The version that the later session read. The approval lapses if the minutes are no longer that version, or a member
-   * has denied or contested one of their decisions unseen. Absent: whatever is recorded now is approved.
+   * has denied or contested one of their decisions unseen. Required, except with `undo`.
    *
    * @generated from field: tavolo.command.v1.MinutesRead read = 940;
    */
@@ -215,7 +208,7 @@ export declare type AdoptMinutesJson = {
  */
 export declare type MinutesReadJson = {
   /**
-   * Sequence number of the last commit that the device had. 0: none of these minutes.
+   * Sequence number of the last commit that the device had, such as SessionView.sequence. 0: none of these minutes.
    *
    * @generated from field: uint64 sequence = 1;
    */

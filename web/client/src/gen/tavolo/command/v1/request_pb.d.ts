@@ -428,7 +428,7 @@ export declare type ReviewTaskJson = {
   /**
    * Only with FOLLOW_UP_STEP_DONE: see EndTask. The same review with the other value changes what the meeting said.
    *
-   * @generated from field: optional bool decision_done = 1300;
+   * @generated from field: bool decision_done = 1300;
    */
   decisionDone?: boolean;
 };

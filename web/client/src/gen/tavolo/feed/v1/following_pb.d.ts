@@ -237,20 +237,6 @@ export declare type FollowLinkRequestJson = {
  */
 export declare type FollowLinkResponseJson = {
   /**
-   * Replaced by lists, and no longer set.
-   *
-   * @generated from field: tavolo.feed.v1.Follower follower = 1;
-   */
-  follower?: FollowerJson;
-
-  /**
-   * Replaced by lists, and no longer set.
-   *
-   * @generated from field: bool confirmed = 2;
-   */
-  confirmed?: boolean;
-
-  /**
    * The lists of the address, oldest first. Empty: the address is deleted, or the link has ended or never existed.
    *
    * @generated from field: repeated tavolo.feed.v1.FollowedList lists = 3;
