@@ -1,5 +1,5 @@
-// Package edition numbers the wordings of the minutes, so that approved minutes and exports keep their words when the
-// pages get new ones. The catalogue has the former texts in <language>/edition-<number>.json.
+// Package edition numbers the wordings of the minutes, so that approved minutes keep their words when the pages get
+// new ones. The catalogue has the former texts in <language>/edition-<number>.json.
 package edition
 
 import (
@@ -37,9 +37,6 @@ func Language(lang string, number uint32) string {
 	}
 	return lang + suffix + strconv.Itoa(int(number))
 }
-
-// OfExports returns the Language of exports and codebooks. It never advances, because scripts compare their words.
-func OfExports(lang string) string { return Language(lang, Original) }
 
 // Number returns the edition of a result of Language.
 func Number(lang string) uint32 {

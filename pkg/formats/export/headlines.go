@@ -101,7 +101,7 @@ func countCells(share *apiv1.TableShare) []any {
 }
 
 func (e *Evaluation) cautionsTable() Table {
-	italian, english := headlinetext.Writer{Language: releasedItalian}, headlinetext.Writer{Language: releasedEnglish}
+	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
 	var cautionValues []Value
 	for _, code := range evidence.CautionCodes {
 		labels := Labels{italian.CautionName(string(code)), english.CautionName(string(code))}

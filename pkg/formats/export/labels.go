@@ -3,15 +3,11 @@ package export
 import (
 	"strings"
 
-	"tavolo/pkg/domain/edition"
 	"tavolo/pkg/text/catalogue"
 )
 
-// Exports share keys with the pages, but keep their released words, because scripts compare them.
-var releasedItalian, releasedEnglish = edition.OfExports(Italian), edition.OfExports(English)
-
 func inBothLanguages(say func(lang string) string) Labels {
-	return Labels{It: say(releasedItalian), En: say(releasedEnglish)}
+	return Labels{It: say(Italian), En: say(English)}
 }
 
 // LabelsFor returns the Italian and English text for a key of catalogue.Exports. pairs are alternating placeholder

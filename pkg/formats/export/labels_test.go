@@ -25,3 +25,17 @@ func TestEveryColumnHasALabel(t *testing.T) {
 		}
 	}
 }
+
+func TestValueLabelsHaveTheWordsOfThePages(t *testing.T) {
+	t.Parallel()
+
+	evaluation := &export.Evaluation{Roles: &apiv1.ListRolesResponse{}}
+	labels := map[string]string{}
+	for _, column := range evaluation.DocumentOf("decisions").Tables[0].Columns {
+		for _, value := range column.Values {
+			labels[column.Name+"="+value.Code] = value.It
+		}
+	}
+
+	assertEqual(t, "label of done", labels["label=done"], "Attuata")
+}

@@ -75,23 +75,6 @@ func TestReleasedHeadingsStay(t *testing.T) {
 	compareWithReleased(t, "testdata/released-headings.txt", headings)
 }
 
-// A text of the pages that fails here needs its former words in edition-0.json.
-func TestReleasedValueLabelsStay(t *testing.T) {
-	t.Parallel()
-
-	evaluation := &export.Evaluation{Roles: &apiv1.ListRolesResponse{}, Table3: &apiv1.GetTable3Response{}}
-	labels := map[string]string{}
-	for _, table := range evaluation.Document().Tables {
-		for _, column := range table.Columns {
-			for _, value := range column.Values {
-				labels[value.Code+" | "+value.It+" | "+value.En] = ""
-			}
-		}
-	}
-
-	compareWithReleased(t, "testdata/released-labels.txt", labels)
-}
-
 // tablesOfPages builds the tables that other packages declare with export.NewTable, such as a questionnaire's codebook.
 func tablesOfPages(t *testing.T) (tables []export.Table) {
 	s := readSource(t)

@@ -29,7 +29,8 @@ func Meeting(start time.Time) string {
 // IsMeeting reports whether a title is Meeting(start), or one of its translations, which may lack the sign in "1°".
 func IsMeeting(title string, start time.Time) bool {
 	isTranslation := func(lang string) bool {
-		return title == meetingInLanguage(lang, start) || title == meetingInLanguage(edition.OfExports(lang), start)
+		original := edition.Language(lang, edition.Original)
+		return title == meetingInLanguage(lang, start) || title == meetingInLanguage(original, start)
 	}
 	return title == Meeting(start) || !start.IsZero() && slices.ContainsFunc(catalogue.Languages(), isTranslation)
 }

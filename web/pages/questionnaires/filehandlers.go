@@ -96,7 +96,7 @@ func downloadFile(name, extension string) site.Handler {
 
 // The warning is a column because CSV and SPSS files have no other place for a note.
 func addRestoreWarning(loc doc.Locale, table *export.Table, view *apiv1.QuestionnaireView) {
-	notes := restoreNotes(loc.OfExports(), view)
+	notes := restoreNotes(loc, view)
 	onlyDescribesQuestions := table.Name == "codebook" || table.Name == "questions"
 	if len(notes) == 0 || onlyDescribesQuestions {
 		return

@@ -18,7 +18,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-var fileItalian, fileEnglish = doc.Locale(export.Italian).OfExports(), doc.Locale(export.English).OfExports()
+const fileItalian, fileEnglish doc.Locale = export.Italian, export.English
 
 // This file builds a questionnaire's downloadable data files: the answers per respondent, the frequency tables, the
 // codebook, the questions and the free-text answers.
