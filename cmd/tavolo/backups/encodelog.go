@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	natsarchive "github.com/nats-io/nats-server/v2/server/archive"
 
+	"tavolo/cmd/tavolo/terminal"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/storage/natsfiles"
 )
@@ -31,12 +32,12 @@ func encodeLog(
 ) (lastSeq uint64, err error) {
 	config := &server.StreamConfig{}
 	if err := json.Unmarshal(configJSON, config); err != nil {
-		return 0, fmt.Errorf("backup: decode configuration of %s: %w", stream, err)
+		return 0, fmt.Errorf("%s: %w", terminal.Text("cli/backup-outside-settings"), err)
 	}
 
 	dir, err := os.MkdirTemp("", "tavolo-log-")
 	if err != nil {
-		return 0, fmt.Errorf("backup: create temporary store: %w", err)
+		return 0, err
 	}
 	defer os.RemoveAll(dir)
 
@@ -54,7 +55,7 @@ func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2
 		JetStream: true, StoreDir: dir, MaxPayload: maxPayload, DontListen: true, NoSigs: true, NoLog: true,
 	})
 	if err != nil {
-		return fmt.Errorf("backup: create temporary server: %w", err)
+		return fmt.Errorf("%s: %w", terminal.Text("cli/backup-outside-store"), err)
 	}
 	tempServer.Start()
 	defer tempServer.WaitForShutdown()
@@ -74,7 +75,7 @@ func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2
 		return writeErr
 	}
 	if err != nil {
-		return fmt.Errorf("backup: restore snapshot of %s: %w", config.Name, err)
+		return fmt.Errorf("%s: %w", terminal.Text("cli/backup-outside-store"), err)
 	}
 
 	return nil
