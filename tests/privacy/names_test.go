@@ -15,6 +15,7 @@ import (
 	"tavolo/pkg/text/placeholder"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 

@@ -82,8 +82,12 @@ func TestImplementerRecordsTheImplementation(t *testing.T) {
 
 	for _, a := range []*eventv1.ActRecorded{{Kind: finalAct, By: "p2"}, {Kind: putOff}, {Kind: reversed, By: "p2"}, {Kind: due, Due: "2026-04-01", Owner: "p2"}, {Kind: implementationRefused}, objection(integrated, "p2"), objection(dismissed, "p2")} {
 		afterClose.When(asParticipant("p2", record(a))).Refused("decision/not-yours-to-record")
-		afterClose.When(asFacilitator(record(a))).
-		Then(&eventv1.ActRecorded{Kind: finalAct, By: "p2", WrittenAt: timestamppb.New(decidertest.Now)})
+
+		want := proto.CloneOf(a)
+		if a.Kind == finalAct || a.Kind == reversed || a.Kind == implementationRefused {
+			want.WrittenAt = timestamppb.New(decidertest.Now)
+		}
+		afterClose.When(asFacilitator(record(a))).Then(want)
 	}
 }
 

@@ -200,7 +200,7 @@ func TestFileRemovesAnActOnPurpose(t *testing.T) {
 	act := func(kind eventv1.ActKind) proto.Message {
 		return &commandv1.RecordAct{Workspace: "dsm", Decision: outcomeID, Act: &eventv1.ActRecorded{Kind: kind}}
 	}
-	const explained, refused, done = minutesfile.ActImplementationExplained, minutesfile.ActImplementationRefused, minutesfile.ActImplemented
+	const begun, refused, done = minutesfile.ActBegun, minutesfile.ActImplementationRefused, minutesfile.ActImplemented
 	for name, c := range map[string]struct {
 		edit func(*minutesfile.Decision)
 		want []minutesfile.ActKind
@@ -210,16 +210,17 @@ func TestFileRemovesAnActOnPurpose(t *testing.T) {
 			func(d *minutesfile.Decision) {
 				d.Acts, d.CorrectedBecause = d.Acts[:1], []string{"It was never refused"}
 			},
-			[]minutesfile.ActKind{explained, done},
+			[]minutesfile.ActKind{begun, done},
 		},
 		"by changing its day": {
 			func(d *minutesfile.Decision) { d.Acts[1].At = d.Acts[1].At.AddDate(0, 0, -1) },
-			[]minutesfile.ActKind{explained, refused, done},
+			[]minutesfile.ActKind{begun, refused, done},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			record := importFile(t, minutesWith(t, theDecision))
-			record.facilitate(act(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED), act(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED))
+			begin := &commandv1.RecordFollowUp{Workspace: "dsm", Decision: outcomeID, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_BEGUN}
+			record.facilitate(begin, act(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED))
 			f := record.export()
 			record.facilitate(act(eventv1.ActKind_ACT_KIND_IMPLEMENTED))
 

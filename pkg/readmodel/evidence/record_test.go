@@ -43,18 +43,6 @@ func TestAgendaCountsAsDiscussedOnlyAfterTheClose(t *testing.T) {
 	}
 }
 
-func TestLatestDecisionWithARole(t *testing.T) {
-	t.Parallel()
-
-	line := func(id string, month time.Month, r role.Role) Line {
-		return Line{Workspace: "dsm", Decision: id, ClosedAt: in2026(month, 5), Role: r}
-	}
-	lines := []Line{line("a", time.March, role.Decisive), line("b", time.May, role.Decisive), line("c", time.April, role.Decisive), line("d", time.June, role.None)}
-	if got := latestDecision(lines, role.Decisive); got != "dsm/b" {
-		t.Errorf("the latest decisive role is in %s, want dsm/b", got)
-	}
-}
-
 func TestNewcomersJoinedAfterTheFirstVote(t *testing.T) {
 	t.Parallel()
 
