@@ -35,7 +35,7 @@ func TestAuditOfSeveralGroupsIsRepeatable(t *testing.T) {
 
 	args := []string{"audit", "--format", "json", "--as-of", "2026-11-22"}
 	example, dir := string(ReadFile(t, "../../examples/2-trasporto.yaml")), t.TempDir()
-	for _, group := range strings.Fields("casa lavoro sport cucina teatro orto radio coro") {
+	for group := range strings.FieldsSeq("casa lavoro sport cucina teatro orto radio coro") {
 		minutes := strings.Replace(example, "id: csm-orari", "id: "+group, 1)
 		args = append(args, WriteFile(t, filepath.Join(dir, group+".yaml"), []byte(minutes)))
 	}

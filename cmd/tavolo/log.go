@@ -51,7 +51,7 @@ func (c *logCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	err := backups.LogReader{
-		Layout:    backups.Layout{DataDir: c.Data, NATS: c.NATS, NATSSecrets: c.NATSSecrets},
+		DataDir: c.Data, NATS: c.NATS, NATSSecrets: c.NATSSecrets,
 		Workspace: c.Workspace, From: max(1, c.From), Follow: c.Follow, Each: printCommit,
 	}.Run(ctx)
 

@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	"github.com/nats-io/nats.go"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/bus/call/announce"
@@ -80,7 +79,7 @@ func ballotReceipt(boxID, commandID string) []byte {
 }
 
 func withBallotReceipt(receipt []byte) *commandv1.Receipt {
-	return &commandv1.Receipt{Ballot: proto.String(hex.EncodeToString(receipt))}
+	return &commandv1.Receipt{Ballot: new(hex.EncodeToString(receipt))}
 }
 
 func wasCounted(vote *decision.State, receipt []byte) bool {

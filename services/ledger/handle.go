@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/aggregate"
@@ -282,7 +281,7 @@ func (l *Ledger) lastSequenceOfCommand(
 // is true if the events propose to settle a dispute. The participant who opened the dispute must then answer.
 func awaitsAnswerFlag(events []*eventv1.Event) *bool {
 	if slices.ContainsFunc(events, func(e *eventv1.Event) bool { return e.GetSettlementProposed() != nil }) {
-		return proto.Bool(true)
+		return new(true)
 	}
 	return nil
 }
@@ -292,7 +291,7 @@ func awaitsAnswerFlag(events []*eventv1.Event) *bool {
 // participant has yet to answer it. Otherwise it is nil (unset).
 func storedAwaitsAnswerFlag(state *aggregate.Aggregate, seq uint64) *bool {
 	if state.Decision != nil && state.Decision.IsLatestSettlementProposal(seq) {
-		return proto.Bool(true)
+		return new(true)
 	}
 	return nil
 }

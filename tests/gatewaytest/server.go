@@ -103,12 +103,13 @@ func Sentence(code, lang string, args map[string]string) string {
 		panic("deliberate test panic; this message contains a user's name (Ada) and must not be logged")
 	}
 
-	fakeTranslation := lang + ": " + code
+	var fakeTranslation strings.Builder
+	fakeTranslation.WriteString(lang + ": " + code)
 	for _, name := range slices.Sorted(maps.Keys(args)) {
-		fakeTranslation += " " + name + "=" + args[name]
+		fakeTranslation.WriteString(" " + name + "=" + args[name])
 	}
 
-	return fakeTranslation
+	return fakeTranslation.String()
 }
 
 // Eventually polls isDone until it returns true, and fails the test after a minute. description says what the test

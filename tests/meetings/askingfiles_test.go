@@ -87,7 +87,7 @@ func answersOfPerson(t *testing.T, person int, questions []*commandv1.NewQuestio
 		case KindOne, KindSeveral, eventv1.QuestionKind_QUESTION_KIND_SCALE:
 			answer.Options = []string{"121212121211"[person : person+1]}
 		case KindNumber:
-			answer.Number = proto.Uint32(uint32(person))
+			answer.Number = new(uint32(person))
 		case KindText:
 			answer.Words = fmt.Sprintf("Testo %02d", person)
 		case eventv1.QuestionKind_QUESTION_KIND_NOTE:

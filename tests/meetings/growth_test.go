@@ -71,7 +71,7 @@ func countReadsOfScreens(t *testing.T, years int) map[string]reads {
 	// The year seeds the meetings. It lies so far back that no deadline is left for the clerk.
 	history := sampledata.History{Years: years, Groups: 1, Seed: 1, LastYear: 2024}
 	ctx, counter := t.Context(), &rowCounter{reads: map[string]reads{}}
-	program := countingProgram{Program: benchhost.Program{Version: Version}, counter: counter}
+	program := countingProgram{Version: Version, counter: counter}
 	department, err := bench.OpenDepartment(ctx, program, filepath.Join(t.TempDir(), "data"),
 		history, io.Discard)
 	if err != nil {

@@ -3,8 +3,6 @@ package meetings
 import (
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -113,7 +111,7 @@ func (y *drawnYear) changeTask() bool {
 		task.wasShared = task.wasShared || len(task.people) > 1
 	default:
 		task.due = y.drawDay()
-		command.Due = proto.String(task.due)
+		command.Due = new(task.due)
 	}
 	y.send(y.noteTaker, command)
 	return true

@@ -79,7 +79,7 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	}
 
 	// The next night's backup stores unchanged files only once, so a copy must always have the same bytes.
-	source := backups.Backup{Layout: backups.Layout{NATS: server.URL(), NATSSecrets: secretsFile}}
+	source := backups.Backup{NATS: server.URL(), NATSSecrets: secretsFile}
 	var copies [2]map[string][]byte
 	for i := range copies {
 		copies[i] = map[string][]byte{}

@@ -86,7 +86,7 @@ func TestContainer_BacksUpEachNightLikeThePackage(t *testing.T) {
 			t.Fatalf("run the script: %v: %s", err, output)
 		}
 
-		for _, round := range strings.Split("\n"+string(output), "\nat ") {
+		for round := range strings.SplitSeq("\n"+string(output), "\nat ") {
 			if now, printed, _ := strings.Cut(round, "\n"); strings.Contains(printed, "can be restored") {
 				got = append(got, now)
 			}

@@ -33,7 +33,7 @@ type drilled struct {
 func newDrilled(t *testing.T) drilled {
 	data, record, keys, _ := BackupFolders(t)
 	return drilled{t, backups.Backup{
-		Layout: backups.Layout{DataDir: data}, DataBackupDir: record, KeysDir: keys, Keep: 1, Drill: true, Version: Version,
+		DataDir: data, DataBackupDir: record, KeysDir: keys, Keep: 1, Drill: true, Version: Version,
 	}}
 }
 

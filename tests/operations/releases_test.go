@@ -246,7 +246,7 @@ func restoreInPlace(t *testing.T, data, record, keys string) string {
 	var output strings.Builder
 	operator := &terminal.Terminal{Out: &output, Err: &output, In: bufio.NewReader(strings.NewReader("\nyes\n"))}
 	restore := backups.Restore{
-		Layout: backups.Layout{DataDir: data}, DataBackupDir: record, KeysDir: keys, Replacement: true,
+		DataDir: data, DataBackupDir: record, KeysDir: keys, Replacement: true,
 	}
 	if err := restore.Run(t.Context(), operator); err != nil {
 		t.Fatal(err)

@@ -206,7 +206,7 @@ func TestRepair_AsksAnOperatorFirst(t *testing.T) {
 	for _, answer := range []string{"no", "yes"} {
 		var output strings.Builder
 		operator := &terminal.Terminal{Out: &output, Err: &output, In: bufio.NewReader(strings.NewReader(answer + "\n"))}
-		restore := backups.Restore{Layout: backups.Layout{DataDir: c.data}, DataBackupDir: c.record, KeysDir: c.keys}
+		restore := backups.Restore{DataDir: c.data, DataBackupDir: c.record, KeysDir: c.keys}
 		err := restore.Department(t.Context(), operator, DSM, "99.0.0")
 
 		isWhole := bytes.Equal(ReadFile(t, c.messages()), whole)

@@ -38,7 +38,7 @@ func TestRestore_AsksStopsReplacesAndStarts(t *testing.T) {
 	restore := func(answers string) (string, error) {
 		var out strings.Builder
 		err := backups.Restore{
-			Layout: backups.Layout{DataDir: only.front.data}, DataBackupDir: t.TempDir(), KeysDir: o.keysDir, IsInstalled: true,
+			DataDir: only.front.data, DataBackupDir: t.TempDir(), KeysDir: o.keysDir, IsInstalled: true,
 			Systemctl: func(_ context.Context, args ...string) error {
 				if systemctl = append(systemctl, args[0]); args[0] == "stop" {
 					only.front.stop()
@@ -147,7 +147,7 @@ func TestRestore_LosesNoErasureToSlipAtTerminal(t *testing.T) {
 	data, record, keys, copied := BackupFolders(t)
 	backUpExample(t, firstExample, data, record, keys)
 	restore := func(dir, answers string) error {
-		return backups.Restore{Layout: backups.Layout{DataDir: dir}, DataBackupDir: record, KeysDir: keys}.Run(t.Context(),
+		return backups.Restore{DataDir: dir, DataBackupDir: record, KeysDir: keys}.Run(t.Context(),
 			&terminal.Terminal{Out: io.Discard, Err: io.Discard, In: bufio.NewReader(strings.NewReader("\n" + answers))})
 	}
 	eraseSomeone := func(dir string) {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/initiative"
@@ -272,7 +271,7 @@ func minutesWithoutNames(m *runningMeeting) erasable {
 	id, read := m.addPublicGroup()
 	return m.switchable(id, func(r *reading) bool { return !read(r).MinutesWithoutNames }, func(on bool) attempt {
 		return m.request(nil,
-			&commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: true, WithPast: true, MinutesWithoutNames: proto.Bool(!on)})
+			&commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: true, WithPast: true, MinutesWithoutNames: new(!on)})
 	})
 }
 

@@ -186,7 +186,7 @@ func verifyWebhook(body []byte, h http.Header, secret, public string) error {
 		return fmt.Errorf("public key %q: %w", public, err)
 	}
 
-	for _, s := range strings.Fields(h.Get("webhook-signature")) {
+	for s := range strings.FieldsSeq(h.Get("webhook-signature")) {
 		if version, signature, _ := strings.Cut(s, ","); version == "v1a" {
 			raw, err := base64.StdEncoding.DecodeString(signature)
 			if err != nil ||

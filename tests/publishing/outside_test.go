@@ -44,7 +44,7 @@ var servicePasswords = map[string][]string{
 func startOutsideTestServer(t *testing.T, apart bool) *outsideTestServer {
 	t.Helper()
 
-	server := &outsideTestServer{NodeServer: NodeServer{T: t}, dir: t.TempDir(), running: map[string]*exec.Cmd{}}
+	server := &outsideTestServer{T: t, dir: t.TempDir(), running: map[string]*exec.Cmd{}}
 	server.Options.Dir = filepath.Join(server.dir, bus.Gateway)
 	server.nats = testport.Address(t)
 	server.readers = server.nats

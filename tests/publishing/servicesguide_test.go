@@ -14,7 +14,7 @@ func TestServicesGuide_RunsAlsoAfterARestart(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	server := &outsideTestServer{NodeServer: NodeServer{T: t}, dir: dir, nats: testport.Address(t), running: map[string]*exec.Cmd{}}
+	server := &outsideTestServer{T: t, dir: dir, nats: testport.Address(t), running: map[string]*exec.Cmd{}}
 	server.readers, server.Options.Dir = server.nats, filepath.Join(dir, "tavolo-gateway")
 
 	natsFlag, secretsFlag := "--nats nats://"+server.nats, "--nats-secrets "+dir+"/secrets.yaml"

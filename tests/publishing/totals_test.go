@@ -62,8 +62,8 @@ func TestPublicTotalsCountThePublicLists(t *testing.T) {
 
 	occurred := map[string]bool{}
 	for seed := range longrun.Choose[uint64](3, 20) {
-		department := drawnDepartment{t: t, random: rand.New(rand.NewPCG(seed, 8)), now: now}
-		department.Meeting = &bench.Meeting{Workspace: fmt.Sprint("dsm-", seed), Conn: conn}
+		department := drawnDepartment{t: t, random: rand.New(rand.NewPCG(seed, 8)), now: now,
+			Meeting: &bench.Meeting{Workspace: fmt.Sprint("dsm-", seed), Conn: conn}}
 		server.Room = department.Meeting
 		publicRequests := department.record()
 		server.AwaitViews()

@@ -347,7 +347,7 @@ func (f staticFile) bestEncoding(acceptEncoding string) (data []byte, encoding s
 
 // A quality of zero ("gzip;q=0") forbids it.
 func accepts(header, encoding string) bool {
-	for _, item := range strings.Split(header, ",") {
+	for item := range strings.SplitSeq(header, ",") {
 		name, params, _ := strings.Cut(item, ";")
 		if !strings.EqualFold(strings.TrimSpace(name), encoding) {
 			continue

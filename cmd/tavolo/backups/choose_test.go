@@ -26,7 +26,7 @@ var silent = &terminal.Terminal{Out: io.Discard, Err: io.Discard}
 func newBackup(t *testing.T) Backup {
 	t.Helper()
 
-	b := Backup{Layout: Layout{DataDir: t.TempDir()}, DataBackupDir: t.TempDir(), KeysDir: t.TempDir()}
+	b := Backup{DataDir: t.TempDir(), DataBackupDir: t.TempDir(), KeysDir: t.TempDir()}
 	for _, file := range []string{datadir.KEKFile, datadir.FilesFolder + "/photo"} {
 		path := filepath.Join(b.DataDir, file)
 		if err := errors.Join(os.Mkdir(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(file), 0o600)); err != nil {
@@ -111,13 +111,13 @@ func TestSwappedFoldersAreRefused(t *testing.T) {
 		"backup/has-keys":   {b.KeysDir, b.DataBackupDir},
 		"backup/has-record": {t.TempDir(), b.DataBackupDir},
 	} {
-		swapped := Backup{Layout: Layout{DataDir: b.DataDir}, DataBackupDir: folders[0], KeysDir: folders[1]}
+		swapped := Backup{DataDir: b.DataDir, DataBackupDir: folders[0], KeysDir: folders[1]}
 		if err := swapped.Run(t.Context(), silent); decider.CodeOf(err) != want {
 			t.Errorf("backup = %v, want %s", err, want)
 		}
 	}
 
-	err := Restore{DataBackupDir: b.KeysDir, KeysDir: b.DataBackupDir, Layout: Layout{DataDir: b.DataDir}}.
+	err := Restore{DataBackupDir: b.KeysDir, KeysDir: b.DataBackupDir, DataDir: b.DataDir}.
 		Drill(t.Context(), silent, "test")
 	if decider.CodeOf(err) != "backup/has-keys" {
 		t.Errorf("drill = %v, want backup/has-keys", err)
@@ -199,7 +199,7 @@ func TestRestore_SkipsKeysOfAnotherInstallation(t *testing.T) {
 
 func TestRestore_SaysHowToStartInstalledService(t *testing.T) {
 	var out strings.Builder
-	restore := Restore{Layout: Layout{DataDir: t.TempDir()}, IsInstalled: true}
+	restore := Restore{DataDir: t.TempDir(), IsInstalled: true}
 	if err := restore.start(t.Context(), &terminal.Terminal{Out: &out}); err != nil {
 		t.Fatal(err)
 	}

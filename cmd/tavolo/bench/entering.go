@@ -48,7 +48,7 @@ func measureEntering(ctx context.Context, p Program, dir string, withPages bool,
 		return 0, err
 	}
 
-	hall := &assembly{VotingMeeting: VotingMeeting{Address: server.address, OperatorToken: token}, withPages: withPages}
+	hall := &assembly{Address: server.address, OperatorToken: token, withPages: withPages}
 	defer hall.closePages()
 	if hall.secret, err = hall.open(ctx); err != nil {
 		return 0, err

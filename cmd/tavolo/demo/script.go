@@ -120,7 +120,7 @@ func (b *commandBuilder) createGroup() {
 			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
 		},
 		&commandv1.NameManagement{
-			Workspace: Workspace, Initiative: Initiative, Participant: proto.String(b.pseudonyms[b.Director]),
+			Workspace: Workspace, Initiative: Initiative, Participant: new(b.pseudonyms[b.Director]),
 		},
 	)
 }

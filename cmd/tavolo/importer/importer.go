@@ -11,7 +11,6 @@ import (
 	"uuid"
 
 	"github.com/nats-io/nats.go"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/cmd/tavolo/terminal"
 	"tavolo/examples"
@@ -186,7 +185,7 @@ func (im Importer) attemptImport(
 
 	var ignoredTextCount *uint32
 	if n := minutesfile.CountIgnoredTexts(file.Minutes, existing); n > 0 {
-		ignoredTextCount = proto.Uint32(uint32(n))
+		ignoredTextCount = new(uint32(n))
 	}
 	if len(steps) == 0 {
 		return &commandv1.Receipt{Sequence: sequence, WordsKept: ignoredTextCount}, nil
@@ -227,7 +226,7 @@ func (im Importer) attemptImport(
 		return nil, positioned
 	}
 
-	receipt.Correction = proto.Bool(existing.Session != nil)
+	receipt.Correction = new(existing.Session != nil)
 	receipt.WordsKept = ignoredTextCount
 	return receipt, nil
 }

@@ -66,21 +66,18 @@ var (
 			deferred: 10, withoutRule: 5, directorDecides: 10, reversed: 4, withDueDate: 70, implemented: 80,
 		},
 		{
-			name: "quarrelsome", percentChances: percentChances{
-				proposedByUsers: 45, itemRefused: 15, voteLost: 40, groupsDisagree: 60, adviceAnswered: 55, outcomeRatified: 85,
-			},
+			name:            "quarrelsome",
+			proposedByUsers: 45, itemRefused: 15, voteLost: 40, groupsDisagree: 60, adviceAnswered: 55, outcomeRatified: 85,
 			deferred: 17, withoutRule: 2, directorDecides: 8, reversed: 8, withDueDate: 80, implemented: 70,
 		},
 		{
-			name: "new", minDecisions: 6, isNew: true, percentChances: percentChances{
-				proposedByUsers: 25, itemRefused: 6, voteLost: 18, groupsDisagree: 25, adviceAnswered: 55, outcomeRatified: 95,
-			},
+			name: "new", minDecisions: 6, isNew: true,
+			proposedByUsers: 25, itemRefused: 6, voteLost: 18, groupsDisagree: 25, adviceAnswered: 55, outcomeRatified: 95,
 			deferred: 12, withoutRule: 12, directorDecides: 10, reversed: 4, withDueDate: 60, implemented: 80,
 		},
 		{
-			name: "paper", percentChances: percentChances{
-				proposedByUsers: 30, itemRefused: 3, voteLost: 12, groupsDisagree: 20, adviceAnswered: 50, outcomeRatified: 95,
-			},
+			name:            "paper",
+			proposedByUsers: 30, itemRefused: 3, voteLost: 12, groupsDisagree: 20, adviceAnswered: 50, outcomeRatified: 95,
 			deferred: 7, withoutRule: 15, directorDecides: 8, totalsOnly: 30, reversed: 3, withDueDate: 55, implemented: 75,
 		},
 	}

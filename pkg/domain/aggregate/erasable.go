@@ -136,8 +136,8 @@ func (ws *Wordings) add(commit *eventv1.Commit, event *eventv1.Event, message pr
 		}
 
 		wording := Wording{
-			Words: decider.Words{Commit: commit.Id, Field: string(field.Name()), Sealed: sealed},
-			Kind:  text.kind, Session: event.GetTaskTaken().GetSession(), WrittenAt: event.OccurredAt.AsTime(),
+			Commit: commit.Id, Field: string(field.Name()), Sealed: sealed,
+			Kind: text.kind, Session: event.GetTaskTaken().GetSession(), WrittenAt: event.OccurredAt.AsTime(),
 		}
 		if text.replaces {
 			wording.slot = text.kind + " " + slotWithinKind(message)

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/pkg/domain/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -50,7 +49,7 @@ func TestErasureTakesEarlierWordingsAlong(t *testing.T) {
 		commit.Events = append(commit.Events, eventv1.NewEvent(nil, fact))
 	}
 
-	id := func(name string) string { return Wording{Words: decider.Words{Sealed: key(name)}}.ID() }
+	id := func(name string) string { return Wording{Sealed: key(name)}.ID() }
 
 	all := FindWordings(commit)
 	chosen := all.WithEarlier([]string{id("q2"), id("a2"), id("i2")})
@@ -88,7 +87,7 @@ func TestOldNotebooksTitleReplacesNoLaterOne(t *testing.T) {
 		"copy 2": {"copy 1", "copy 2"},
 		"today":  {"between", "copy 1", "copy 2", "old", "today"},
 	} {
-		chosen := all.WithEarlier([]string{Wording{Words: decider.Words{Sealed: title(erased)}}.ID()})
+		chosen := all.WithEarlier([]string{Wording{Sealed: title(erased)}.ID()})
 		if d := cmp.Diff(want, keyNames(chosen)); d != "" {
 			t.Errorf("erasing %q (-want +got):\n%s", erased, d)
 		}

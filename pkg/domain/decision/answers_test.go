@@ -52,7 +52,7 @@ func TestCountOfAnswersTellsOnlyLargeTotals(t *testing.T) {
 	} {
 		t.Run(answers, func(t *testing.T) {
 			agreement, count := outcomeOf(t, &eventv1.Charter{Rule: byAgreement}), &commandv1.CountAgreementAnswers{}
-			for _, word := range strings.Fields(answers) {
+			for word := range strings.FieldsSeq(answers) {
 				person, denies := strings.CutPrefix(word, "-")
 				answer := &eventv1.Sealed{KeyId: fmt.Append(nil, "key", len(count.Answers))}
 				agreement = agreement.Given(&eventv1.AgreementAnswered{Answer: answer})

@@ -47,8 +47,8 @@ func TestCorrectionKeepsOrResetsEveryField(t *testing.T) {
 func setNonZero(v reflect.Value) {
 	switch v = reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem(); v.Kind() {
 	case reflect.Struct:
-		for i := range v.NumField() {
-			setNonZero(v.Field(i))
+		for _, field := range v.Fields() {
+			setNonZero(field)
 		}
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))

@@ -33,7 +33,7 @@ func TestSummaryHasTheFirstStateThatApplies(t *testing.T) {
 		"ratified past differ": "refused", "ratified differ confirm": "adopted", "ratified confirm differ": "reversed",
 	} {
 		vote := &decision.State{Phase: decision.Closed, Outcome: adopted}
-		for _, step := range strings.Fields(life) {
+		for step := range strings.FieldsSeq(life) {
 			if step == "ratified" {
 				vote.Charter = &eventv1.Charter{Ratification: eventv1.Ratification_RATIFICATION_MERIT}
 			} else {

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
@@ -171,8 +170,8 @@ func TestSetPublication_PublishesThePastOnlyOnRequest(t *testing.T) {
 	scenario(t).Given(opened).When(&commandv1.SetPublication{WithPast: true}).Then()
 
 	scenario(t).Given(opened, withoutPast).
-		When(&commandv1.SetPublication{Public: true, MinutesWithoutNames: proto.Bool(true)}).
-		Then(&eventv1.PublicationSet{Public: true, WithoutPast: true, MinutesWithoutNames: proto.Bool(true)})
+		When(&commandv1.SetPublication{Public: true, MinutesWithoutNames: new(true)}).
+		Then(&eventv1.PublicationSet{Public: true, WithoutPast: true, MinutesWithoutNames: new(true)})
 }
 
 func TestSetPublication(t *testing.T) {
@@ -189,12 +188,12 @@ func TestSetPublication(t *testing.T) {
 		t.Error("Public = false after PublicationSet, want true")
 	}
 
-	hideNames := &commandv1.SetPublication{MinutesWithoutNames: proto.Bool(true)}
-	showNames := &commandv1.SetPublication{MinutesWithoutNames: proto.Bool(false)}
-	unnamed := &eventv1.PublicationSet{MinutesWithoutNames: proto.Bool(true)}
+	hideNames := &commandv1.SetPublication{MinutesWithoutNames: new(true)}
+	showNames := &commandv1.SetPublication{MinutesWithoutNames: new(false)}
+	unnamed := &eventv1.PublicationSet{MinutesWithoutNames: new(true)}
 	scenario(t).Given(opened).When(hideNames).Then(unnamed)
 	scenario(t).Given(opened).When(showNames).Then()
-	scenario(t).Given(opened, unnamed).When(showNames).Then(&eventv1.PublicationSet{MinutesWithoutNames: proto.Bool(false)})
+	scenario(t).Given(opened, unnamed).When(showNames).Then(&eventv1.PublicationSet{MinutesWithoutNames: new(false)})
 
 	if !scenario(t).Given(opened, unnamed, published).State().MinutesWithoutNames {
 		t.Error("MinutesWithoutNames = false after decisions were published, want it to stay true")

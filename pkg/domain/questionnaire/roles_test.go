@@ -28,7 +28,7 @@ func declaredSurvey(a eventv1.Anonymity, chosen map[string]string) (
 
 	evidenced = map[string]string{}
 	for _, role := range []string{"", "none", "consultative", "decisive"} {
-		for _, option := range strings.Split(chosen[role], "") {
+		for option := range strings.SplitSeq(chosen[role], "") {
 			r := questionnaire.Recipient{Organisation: decider.Words{Sealed: sealed}}
 			if role != "" {
 				r.Department = "dsm-" + strconv.Itoa(len(q.Outside))

@@ -40,7 +40,7 @@ func TestNumbersAndNotes(t *testing.T) {
 
 	answer := func(question string, n uint32) *commandv1.SubmitAnswers {
 		return &commandv1.SubmitAnswers{Respondent: "u1", Answers: []*commandv1.GivenAnswer{
-			{Question: question, Number: proto.Uint32(n), By: "u1"},
+			{Question: question, Number: new(n), By: "u1"},
 		}}
 	}
 
@@ -294,7 +294,7 @@ func TestRelease_Numbers(t *testing.T) {
 
 	numbers := func(n int) (submissions []questionnaire.SealedAnswers) {
 		for i := range n {
-			answer := &commandv1.SecretAnswer{Question: "q1", Number: proto.Uint32(uint32(i * 10))}
+			answer := &commandv1.SecretAnswer{Question: "q1", Number: new(uint32(i * 10))}
 			submissions = append(submissions, questionnaire.SealedAnswers{
 				Respondent: string(rune('a' + i)), Answers: []*commandv1.SecretAnswer{answer},
 			})

@@ -23,9 +23,9 @@ func caseIn(t *testing.T, people, item string) *role.Case {
 
 // seats returns an attendance list. A minus marks a person who stayed away.
 func seats(people string) (list []session.Seat) {
-	for _, word := range strings.Fields(people) {
+	for word := range strings.FieldsSeq(people) {
 		id, isAway := strings.CutPrefix(word, "-")
-		list = append(list, session.Seat{Participant: id, Capacity: decision.Capacity{Constituency: constituency(id)}, Absent: isAway})
+		list = append(list, session.Seat{Participant: id, Constituency: constituency(id), Absent: isAway})
 	}
 	return list
 }

@@ -19,7 +19,7 @@ func BenchmarkJudge(b *testing.B) {
 				Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Quorum: &eventv1.Quorum{Count: uint32(voters / 2)}}}}
 			for i := range voters {
 				who, side := fmt.Sprintf("p-%08x", i), []string{role.User, role.Family, "professional"}[i%3]
-				s.Seats = append(s.Seats, session.Seat{Participant: who, Capacity: decision.Capacity{Constituency: side}})
+				s.Seats = append(s.Seats, session.Seat{Participant: who, Constituency: side})
 				d.Electors = append(d.Electors, &eventv1.Elector{Participant: who, Constituency: side, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 				d.Ballots[who] = decision.Ballot{Choice: eventv1.Choice(1 + i%2), Seq: uint64(i + 1)}
 			}

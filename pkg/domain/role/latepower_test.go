@@ -27,7 +27,7 @@ func rankedVote(voters, options int) *role.Case {
 	d.Winners = []string{"o0"}
 	for i := range voters {
 		who, side := fmt.Sprintf("p-%08x", i), []string{role.User, role.Family, "professional"}[i%3]
-		s.Seats = append(s.Seats, session.Seat{Participant: who, Capacity: decision.Capacity{Constituency: side}})
+		s.Seats = append(s.Seats, session.Seat{Participant: who, Constituency: side})
 		d.Electors = append(d.Electors, &eventv1.Elector{
 			Participant: who, Constituency: side, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
 			Weight: uint64(i + 10), Present: true,

@@ -161,7 +161,7 @@ func meetingYAML(people, item string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "format: tavolo-minutes/1\ndepartment: {id: dsm}\ninitiative: {id: csm}\nsession: {id: s1, opened_at: %s, closed_at: %s}\nparticipants:\n", openedAtText, closedAtText)
 
-	for _, id := range strings.Fields(people) {
+	for id := range strings.FieldsSeq(people) {
 		plain := strings.TrimSuffix(id, "*")
 		fmt.Fprintf(&b, "  - {id: %s", plain)
 		if code := constituency(plain); code != "" {
@@ -186,7 +186,7 @@ func constituency(id string) string {
 
 func indent(text, prefix string) string {
 	var b strings.Builder
-	for _, line := range strings.Split(strings.TrimSpace(text), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(text), "\n") {
 		b.WriteString(prefix + line + "\n")
 	}
 	return b.String()

@@ -25,7 +25,7 @@ func TestPackageCommentMatchesRules(t *testing.T) {
 	}
 
 	var prose []string
-	for _, text := range strings.Split(file.Doc.Text(), "\n") {
+	for text := range strings.SplitSeq(file.Doc.Text(), "\n") {
 		if m := ruleLine.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
 			prose = append(prose, fmt.Sprintf("R%s %s -> %s", m[1], m[2], strings.Join(strings.Fields(m[3]), " ")))
 		}

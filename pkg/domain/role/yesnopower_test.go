@@ -20,7 +20,7 @@ func hurriedVote(weights []uint64) *role.Case {
 
 	for i, weight := range weights {
 		who, side := fmt.Sprint("p", i), []string{role.User, role.Family, "professional"}[i%3]
-		meeting.Seats = append(meeting.Seats, session.Seat{Participant: who, Capacity: decision.Capacity{Constituency: side}})
+		meeting.Seats = append(meeting.Seats, session.Seat{Participant: who, Constituency: side})
 		vote.Electors = append(vote.Electors, &eventv1.Elector{
 			Participant: who, Constituency: side, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
 			Weight: weight, Present: true,

@@ -3,7 +3,6 @@ package session
 import (
 	"slices"
 
-	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -22,7 +21,7 @@ func (s *State) applyGuest(e *eventv1.ParticipantSeated, seq uint64) {
 
 	s.Guests = append(slices.Clip(s.Guests), Seat{
 		Participant: e.Participant, Offices: e.Offices, Seq: seq, Elsewhere: e.Elsewhere,
-		Capacity: decision.Capacity{Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, Guest: true},
-		CameAt:   timeOrZero(e.CameAt), LeftAt: timeOrZero(e.LeftAt),
+		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, Guest: true,
+		CameAt: timeOrZero(e.CameAt), LeftAt: timeOrZero(e.LeftAt),
 	})
 }

@@ -72,9 +72,10 @@ func readCheckpointFile(path string) (*Last, error) {
 // Write stores the public key (l.Public) and each workspace's last signed checkpoint (l.Of) in dir, in two identical
 // files. It replaces each file atomically, and returns once both are on disk.
 func (l *Last) Write(dir string) error {
-	fileText := l.Public + "\n"
+	var fileText strings.Builder
+	fileText.WriteString(l.Public + "\n")
 	for _, workspace := range slices.Sorted(maps.Keys(l.Of)) {
-		fileText += "\n" + l.Of[workspace].Text
+		fileText.WriteString("\n" + l.Of[workspace].Text)
 	}
 
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -82,7 +83,8 @@ func (l *Last) Write(dir string) error {
 	}
 
 	return errors.Join(
-		WriteWhole(filepath.Join(dir, lastFile), fileText), WriteWhole(filepath.Join(dir, lastCopyFile), fileText))
+		WriteWhole(filepath.Join(dir, lastFile), fileText.String()),
+		WriteWhole(filepath.Join(dir, lastCopyFile), fileText.String()))
 }
 
 // WriteWhole atomically creates or replaces a file that only its owner can read. It returns once the file is on disk.

@@ -225,7 +225,7 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 			return err
 		}
 		if size > 0 {
-			toSign[workspace] = Signed{Checkpoint: Checkpoint{Workspace: workspace, Size: size, Root: root}}
+			toSign[workspace] = Signed{Workspace: workspace, Size: size, Root: root}
 		}
 	}
 

@@ -46,18 +46,18 @@ func sampleDocument() *export.Document {
 		Name: "sample", Title: export.Labels{It: "Prova «à»", En: "Sample"}, At: testTime,
 		Method: []export.Labels{{It: "Come si è contato.", En: "How it was counted."}},
 		Tables: []export.Table{{
-			Name: "roles", Labels: export.Labels{It: "Ruoli", En: "Roles"},
+			Name: "roles", It: "Ruoli", En: "Roles",
 			Columns: []export.Column{
-				{Name: "department", Labels: export.Labels{It: "Dipartimento", En: "Department"}, Kind: export.Text},
-				{Name: "role", Labels: export.Labels{It: "Ruolo", En: "Role"}, Kind: export.Code, Values: []export.Value{
-					{Code: "none", Labels: export.Labels{It: "Nessuno", En: "None"}},
-					{Code: "decisive", Labels: export.Labels{It: "Decisionale", En: "Decisive"}}}},
-				{Name: "people", Labels: export.Labels{It: "Persone", En: "People"}, Kind: export.Integer,
+				{Name: "department", It: "Dipartimento", En: "Department", Kind: export.Text},
+				{Name: "role", It: "Ruolo", En: "Role", Kind: export.Code, Values: []export.Value{
+					{Code: "none", It: "Nessuno", En: "None"},
+					{Code: "decisive", It: "Decisionale", En: "Decisive"}}},
+				{Name: "people", It: "Persone", En: "People", Kind: export.Integer,
 					About: export.Labels{It: "Quante.", En: "How many."}},
-				{Name: "power", Labels: export.Labels{It: "Potere", En: "Power"}, Kind: export.Decimal},
-				{Name: "held_on", Labels: export.Labels{It: "Giorno", En: "Day"}, Kind: export.Day},
-				{Name: "closed_at", Labels: export.Labels{It: "Chiusura", En: "Closed"}, Kind: export.Moment},
-				{Name: "a_long_name_of_a_column", Labels: export.Labels{It: "Testo", En: "Text"}, Kind: export.Text},
+				{Name: "power", It: "Potere", En: "Power", Kind: export.Decimal},
+				{Name: "held_on", It: "Giorno", En: "Day", Kind: export.Day},
+				{Name: "closed_at", It: "Chiusura", En: "Closed", Kind: export.Moment},
+				{Name: "a_long_name_of_a_column", It: "Testo", En: "Text", Kind: export.Text},
 			},
 			Rows: [][]any{
 				{"DSM Forlì", "decisive", 12, 0.1875, testTime, testTime, "=HYPERLINK(\"http://x\")"},
@@ -66,8 +66,8 @@ func sampleDocument() *export.Document {
 					testTime.In(time.FixedZone("", 7200)), long},
 			},
 		}, {
-			Name: "empty", Labels: export.Labels{It: "Vuota", En: "Empty"},
-			Columns: []export.Column{{Name: "n", Labels: export.Labels{It: "Numero", En: "Number"}, Kind: export.Integer}},
+			Name: "empty", It: "Vuota", En: "Empty",
+			Columns: []export.Column{{Name: "n", It: "Numero", En: "Number", Kind: export.Integer}},
 		}},
 	}
 }

@@ -127,7 +127,7 @@ func (r *savReader) record() bool {
 		r.extensions = append(r.extensions, subtype)
 		switch subtype {
 		case 13:
-			for _, pair := range strings.Split(data, "\t") {
+			for pair := range strings.SplitSeq(data, "\t") {
 				short, long, _ := strings.Cut(pair, "=")
 				r.names[slices.Index(r.shortNames, short)] = long
 			}
@@ -276,15 +276,15 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		textGenerator := rapid.StringMatching(`[a-zàèß€ ]{0,40}[a-zè]`)
-		table := &export.Table{Name: "t", Labels: export.Labels{It: "t", En: "t"}}
+		table := &export.Table{Name: "t", It: "t", En: "t"}
 		n := rapid.IntRange(1, 4).Draw(t, "columns")
 		for i := range n {
-			c := export.Column{Name: fmt.Sprint("c", i), Labels: export.Labels{It: "c", En: textGenerator.Draw(t, "label")},
+			c := export.Column{Name: fmt.Sprint("c", i), It: "c", En: textGenerator.Draw(t, "label"),
 				Kind: rapid.SampledFrom([]export.Kind{export.Text, export.Code, export.Integer}).Draw(t, "kind")}
 			if c.Kind == export.Code {
 				for k := range rapid.IntRange(1, 3).Draw(t, "values") {
 					c.Values = append(c.Values,
-						export.Value{Code: fmt.Sprint(k), Labels: export.Labels{It: "v", En: textGenerator.Draw(t, "value")}})
+						export.Value{Code: fmt.Sprint(k), It: "v", En: textGenerator.Draw(t, "value")})
 				}
 			}
 			table.Columns = append(table.Columns, c)

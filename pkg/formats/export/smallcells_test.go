@@ -20,7 +20,7 @@ func (sevenVoters) GetDecision(_ context.Context, req *apiv1.GetDecisionRequest)
 	decision := &apiv1.DecisionView{
 		Id: req.Decision, Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Tally: &eventv1.Tally{For: 4, Against: 3},
 	}
-	for _, participant := range strings.Split("abcdefg", "") {
+	for participant := range strings.SplitSeq("abcdefg", "") {
 		decision.Electors = append(decision.Electors, &eventv1.Elector{
 			Participant: participant, Constituency: "user", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
 		})

@@ -41,7 +41,7 @@ func WriteXLSX(w io.Writer, document *Document, lang string, useLabels bool) (er
 	book.rowWriters = map[string]func(io.Writer) error{}
 	// excelize writes only the header of each table. This ZIP writer inserts the rows when the file is saved.
 	file.SetZipWriter(func(w io.Writer) excelize.ZipWriter {
-		return &sheetArchive{archive: archive{w: w}, rowWriters: book.rowWritersByPath()}
+		return &sheetArchive{w: w, rowWriters: book.rowWritersByPath()}
 	})
 
 	for _, kind := range []Kind{Day, Moment} { // in a fixed order, because styles are numbered as they are created

@@ -16,7 +16,7 @@ var months = func() map[string]time.Month {
 		"giugno giu june jun", "luglio lug july jul", "agosto ago august aug", "settembre set sett september sep sept",
 		"ottobre ott october oct", "novembre nov november", "dicembre dic december dec",
 	} {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			monthByName[name] = time.Month(i + 1)
 		}
 	}

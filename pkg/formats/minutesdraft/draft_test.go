@@ -160,7 +160,7 @@ func zipped(t *testing.T, parts map[string]string) []byte {
 
 func paragraphs(open, end string) string {
 	var b strings.Builder
-	for _, l := range strings.Split(words, "\n") {
+	for l := range strings.SplitSeq(words, "\n") {
 		b.WriteString(open + strings.ReplaceAll(l, "'", "’") + end)
 	}
 	return b.String()

@@ -34,7 +34,7 @@ func wordTable(rows ...string) string {
 	b.WriteString("<w:tbl>")
 	for _, r := range rows {
 		b.WriteString("<w:tr>")
-		for _, c := range strings.Split(r, "|") {
+		for c := range strings.SplitSeq(r, "|") {
 			c = strings.TrimSpace(c)
 			merge := ""
 			if c == "^" {
@@ -109,7 +109,7 @@ func openTable(name string, rows ...string) string {
 	b.WriteString(`<t:table t:name="` + name + `">`)
 	for _, r := range rows {
 		b.WriteString("<t:table-row>")
-		for _, c := range strings.Split(r, "|") {
+		for c := range strings.SplitSeq(r, "|") {
 			c = strings.TrimSpace(c)
 			if c == "^" {
 				b.WriteString("<t:covered-table-cell/>")

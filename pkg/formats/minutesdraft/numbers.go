@@ -8,7 +8,7 @@ import (
 // numberWords maps Italian number words up to 99, English ones up to 12, and words for "none" to their values.
 var numberWords = func() map[string]uint64 {
 	valueByWord := map[string]uint64{"un": 1, "una": 1}
-	for _, word := range strings.Fields("nessuno nessuna nessun none nobody nil no") {
+	for word := range strings.FieldsSeq("nessuno nessuna nessun none nobody nil no") {
 		valueByWord[word] = 0
 	}
 

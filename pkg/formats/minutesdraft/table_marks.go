@@ -36,7 +36,7 @@ func init() {
 			"ingiustificata absent excused apologies",
 		markProxy: "d delega proxy",
 	} {
-		for _, w := range strings.Fields(words) {
+		for w := range strings.FieldsSeq(words) {
 			markWords[w] = m
 		}
 	}

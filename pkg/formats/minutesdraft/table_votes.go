@@ -14,7 +14,7 @@ var unambiguousVotes, ambiguousVotes = map[string]eventv1.Choice{}, map[string]e
 
 func init() {
 	add := func(to map[string]eventv1.Choice, c eventv1.Choice, words string) {
-		for _, w := range strings.Fields(words) {
+		for w := range strings.FieldsSeq(words) {
 			to[w] = c
 		}
 	}

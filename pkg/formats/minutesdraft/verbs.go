@@ -44,7 +44,7 @@ type verb struct {
 var verbs = func() map[string]verb {
 	all := map[string]verb{}
 	add := func(class verbClass, outcome eventv1.Outcome, form verbForm, stems string, endings ...string) {
-		for _, stem := range strings.Fields(stems) {
+		for stem := range strings.FieldsSeq(stems) {
 			for _, ending := range endings {
 				all[stem+ending] = verb{class, form, outcome}
 			}

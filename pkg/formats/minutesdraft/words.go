@@ -13,7 +13,7 @@ type wordSet map[string]bool
 
 func newWordSet(lists ...string) wordSet {
 	set := wordSet{}
-	for _, word := range strings.Fields(strings.Join(lists, " ")) {
+	for word := range strings.FieldsSeq(strings.Join(lists, " ")) {
 		set[word] = true
 	}
 	return set

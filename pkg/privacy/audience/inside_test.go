@@ -44,7 +44,7 @@ const nameConsent, wordsConsent = initiative.NameInMinutes, initiative.WordsInMi
 
 func TestConsentsDecideNamesInRoomAndMinutes(t *testing.T) {
 	const named, anonymous, withheld = markedtext.Named, markedtext.Anonymous, markedtext.Withheld
-	withoutNames := &eventv1.PublicationSet{MinutesWithoutNames: proto.Bool(true)}
+	withoutNames := &eventv1.PublicationSet{MinutesWithoutNames: new(true)}
 
 	for name, test := range map[string]struct {
 		facts         facts

@@ -5,7 +5,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/pkg/domain/session"
 	"tavolo/pkg/privacy/audience"
 	"tavolo/pkg/text/markedtext"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -57,7 +56,7 @@ func TestADownloadHasNothingAboutOthersAlone(t *testing.T) {
 	} {
 		var notes []markedtext.Note
 		for _, typed := range test.paragraphs {
-			notes = append(notes, markedtext.Note{Paragraph: session.Paragraph{Forgotten: typed == deleted}, Today: marked(typed)})
+			notes = append(notes, markedtext.Note{Forgotten: typed == deleted, Today: marked(typed)})
 		}
 		if d := cmp.Diff(test.want, audience.MentionsOf("allows", newGroup()).InNotes(notes)); d != "" {
 			t.Errorf("%s (-want +got):\n%s", name, d)

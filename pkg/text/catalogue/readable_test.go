@@ -34,7 +34,7 @@ var sentenceEnd = regexp.MustCompile(`[.!?]+(\s|$)`)
 
 func measure(text string) size {
 	s := size{sentences: max(1, len(sentenceEnd.FindAllString(text, -1)))}
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		letters := 0
 		for _, r := range word {
 			if unicode.IsLetter(r) || unicode.IsDigit(r) {

@@ -125,10 +125,10 @@ func TestWithholdingTakesListAndContinuation(t *testing.T) {
 				text = markedtext.Text{{Typed: before}, {Typed: p.KeptOutWords, Style: markedtext.Style{KeptOut: true}}, {Typed: after}}
 			}
 
-			note := markedtext.Note{Today: names.Mark(text)}
-			note.Layout = &eventv1.ParagraphLayout{
-				Kind: eventv1.ParagraphKind(eventv1.ParagraphKind_value["PARAGRAPH_KIND_"+p.Kind]), Depth: p.Depth, KeptOut: p.KeptOut,
-			}
+			note := markedtext.Note{Today: names.Mark(text),
+				Layout: &eventv1.ParagraphLayout{
+					Kind: eventv1.ParagraphKind(eventv1.ParagraphKind_value["PARAGRAPH_KIND_"+p.Kind]), Depth: p.Depth, KeptOut: p.KeptOut,
+				}}
 			notes, want = append(notes, note), append(want, regexp.MustCompile(`⟦[^⟧]*?( ?)⟧`).ReplaceAllString(p.Text, "[…]$1"))
 		}
 

@@ -185,7 +185,7 @@ func TestPlainTextHasBulletsAndNumbers(t *testing.T) {
 	for _, layout := range []*eventv1.ParagraphLayout{
 		{Kind: number, FirstNumber: 3}, {Kind: bullet, Depth: 1}, {Kind: number, KeptOut: true}, {Kind: number}, nil, {Kind: number},
 	} {
-		notes = append(notes, markedtext.Note{Paragraph: session.Paragraph{Layout: layout}, Today: markedtext.Plain("x")})
+		notes = append(notes, markedtext.Note{Layout: layout, Today: markedtext.Plain("x")})
 	}
 
 	got := markedtext.Bullets(notes, markedtext.ShowNotes(notes, minoIsNotQuoted))
@@ -203,7 +203,7 @@ func TestAListKeepsItsStartWithoutItsFirstPoint(t *testing.T) {
 			{Kind: number}, {Kind: number}, {Kind: number, KeptOut: true}, {Kind: number, FirstNumber: 9},
 			{Kind: number, FirstNumber: 1, KeptOut: true}, {Kind: number}, {Kind: number, KeptOut: true}, {Kind: number, Depth: 1},
 		} {
-			notes = append(notes, markedtext.Note{Paragraph: session.Paragraph{Layout: layout}, Today: markedtext.Plain("x")})
+			notes = append(notes, markedtext.Note{Layout: layout, Today: markedtext.Plain("x")})
 		}
 		meeting, shown := &session.State{}, markedtext.ShowNotes(notes, minoIsNotQuoted)
 		meeting.Adoption.IsOfEarlierVersion = isOfEarlierVersion
@@ -366,7 +366,7 @@ func TestCloseUp_ReachesTheLastPoint(t *testing.T) {
 func TestNumbersRestartAfterABlankLineOrItem(t *testing.T) {
 	point := func(item string, blankLines uint32) markedtext.Note {
 		layout := &eventv1.ParagraphLayout{Kind: eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER, BlankLines: blankLines}
-		return markedtext.Note{Paragraph: session.Paragraph{Item: item, Layout: layout}, Today: markedtext.Plain("x")}
+		return markedtext.Note{Item: item, Layout: layout, Today: markedtext.Plain("x")}
 	}
 	deleted := point("i1", 0)
 	deleted.Forgotten = true

@@ -83,7 +83,7 @@ func TestAccessIsLoggedOnceADay(t *testing.T) {
 	read := func(account, session string) (entry string) {
 		caller := anEvaluator.caller()
 		caller.Account = account
-		method := &Method{Rules: Rules{EvaluatorLogKind: ReadOfMeeting}}
+		method := &Method{EvaluatorLogKind: ReadOfMeeting}
 		guard.LogRead(t.Context(), NewRequest(caller, method, &apiv1.GetSessionRequest{Workspace: "dsm", Session: session}))
 		return `account: "` + account + `" opened: {workspace: "dsm" initiative: "orari" kind: "meeting" about: "` + session + `"}`
 	}

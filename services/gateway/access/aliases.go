@@ -8,9 +8,8 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
-
 	"tavolo/pkg/text/uuids"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 // This file keeps from evaluators in which order people joined. A pseudonym is a UUIDv7, which begins with the time of

@@ -98,8 +98,8 @@ func TestPermit_AdmitsEachKindAsFarAsDeclared(t *testing.T) {
 		{"takes part", Method{Grant: mayTakePart}, seatedMembers | facilitators},
 		{"leads", Method{Grant: mayFacilitate}, aStandIn | facilitators},
 		{"administers", Method{Grant: mayAdminister}, administrators},
-		{"manages a subscription", Method{Grant: mayAdminister, Rules: Rules{AllowsSubscriber: true}}, administrators | anAssociation},
-		{"names a group without need", Method{Grant: mayFacilitate, Rules: Rules{NeedsNoTarget: true}}, aStandIn | facilitators},
+		{"manages a subscription", Method{Grant: mayAdminister, AllowsSubscriber: true}, administrators | anAssociation},
+		{"names a group without need", Method{Grant: mayFacilitate, NeedsNoTarget: true}, aStandIn | facilitators},
 	} {
 		checkWho(t, test.statement, test.want, func(kind kinds) bool {
 			return kind.request(&test.method, aboutOurGroup()).Permit() == nil

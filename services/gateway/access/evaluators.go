@@ -45,7 +45,7 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 		"ConfirmationView": "confirmer due", "MinutesView": "approved_in", "ActView": "other_body",
 		"ItemSource": "questionnaire title", // the source's session is omitted, because only the group may read its minutes
 	} {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			fields[protoreflect.FullName(APIPackage+"."+message+"."+name)] = true
 		}
 	}

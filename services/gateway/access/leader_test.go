@@ -29,7 +29,7 @@ func TestStandInFacilitatesOnlyOneMeeting(t *testing.T) {
 	guard := newGuard(t)
 	views := serve(t, guard, query.LedSessions, "")
 	leading, closing := forStandIns(mayFacilitate, Rules{}), parse[*commandv1.CloseSession](t, inMeeting)
-	notThisMessage := &Method{Grant: mayFacilitate, Rules: Rules{AllowsTempLeader: func(proto.Message) bool { return false }}}
+	notThisMessage := &Method{Grant: mayFacilitate, AllowsTempLeader: func(proto.Message) bool { return false }}
 	withdrawal, standIn := &commandv1.WithdrawItem{Workspace: "dsm", Item: "orari:i"}, aMember.caller()
 
 	for _, test := range []struct {

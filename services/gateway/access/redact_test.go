@@ -11,8 +11,8 @@ import (
 // Readers of the tests. The participant id of a member is "me".
 var (
 	member      = Reader{participant: "me"}
-	facilitator = Reader{Audience: Audience{Facilitates: true}, participant: "me"}
-	evaluator   = Reader{Audience: Audience{IsEvaluator: true}}
+	facilitator = Reader{Facilitates: true, participant: "me"}
+	evaluator   = Reader{IsEvaluator: true}
 )
 
 // A facilitator lists departments and answers for them. Their evidenced roles are only for readers of each of them.
@@ -21,7 +21,7 @@ func TestEvidencedRoles_AreForEvaluatorsOfAllDepartments(t *testing.T) {
 
 	for departments, want := range map[string]int{"a b": 1, "a": 0, "": 0} {
 		reader := facilitator
-		for _, workspace := range strings.Fields(departments) {
+		for workspace := range strings.FieldsSeq(departments) {
 			grant := &apiv1.Membership{Workspace: workspace, Grant: apiv1.Grant_GRANT_READ}
 			reader.caller.Memberships = append(reader.caller.Memberships, grant)
 		}

@@ -24,12 +24,12 @@ func plantedMethod(t *testing.T, declared *apiv1.Access) protoreflect.MethodDesc
 	}
 
 	file, err := protodesc.NewFile(&descriptorpb.FileDescriptorProto{
-		Name: proto.String("planted.proto"), Package: proto.String("planted"), Syntax: proto.String("proto3"),
-		MessageType: []*descriptorpb.DescriptorProto{{Name: proto.String("M")}},
+		Name: new("planted.proto"), Package: new("planted"), Syntax: new("proto3"),
+		MessageType: []*descriptorpb.DescriptorProto{{Name: new("M")}},
 		Service: []*descriptorpb.ServiceDescriptorProto{{
-			Name: proto.String("S"),
+			Name: new("S"),
 			Method: []*descriptorpb.MethodDescriptorProto{{
-				Name: proto.String("Do"), InputType: proto.String(".planted.M"), OutputType: proto.String(".planted.M"),
+				Name: new("Do"), InputType: new(".planted.M"), OutputType: new(".planted.M"),
 				Options: options,
 			}},
 		}},
@@ -156,7 +156,7 @@ func TestRequestWithoutTargetConcernsTheWholeServer(t *testing.T) {
 		{Caller{Account: "a"}, true, false},
 		{Caller{Operator: true}, false, true},
 	} {
-		method := &Method{Grant: apiv1.Grant_GRANT_READ, Rules: Rules{NeedsNoTarget: test.needsNoTarget}}
+		method := &Method{Grant: apiv1.Grant_GRANT_READ, NeedsNoTarget: test.needsNoTarget}
 		if err := NewRequest(test.caller, method, &apiv1.SummariseRolesRequest{}).Permit(); (err == nil) != test.want {
 			t.Errorf("Permit for %+v = %v, want permitted: %v", test, err, test.want)
 		}

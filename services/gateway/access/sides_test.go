@@ -61,7 +61,7 @@ func TestOnlyFacilitatorsGetEvidenceAboutSides(t *testing.T) {
 func TestMembersAreRefusedWhatDependsOnSides(t *testing.T) {
 	t.Parallel()
 
-	method := &Method{Grant: mayRead, Rules: Rules{DependsOnSides: true}}
+	method := &Method{Grant: mayRead, DependsOnSides: true}
 	checkWho(t, "gets a group's figures by side", facilitators|evaluators, func(kind kinds) bool {
 		return kind.request(method, &apiv1.ListHeadlinesRequest{Workspace: "dsm", Initiative: "orari"}).Permit() == nil
 	})

@@ -18,7 +18,7 @@ const (
 
 func onBehalf(rule OnBehalfRule, fields ...string) *Method {
 	rule.Fields = fields
-	return &Method{Grant: mayTakePart, Rules: Rules{OnBehalf: &rule}}
+	return &Method{Grant: mayTakePart, OnBehalf: &rule}
 }
 
 func TestWhoMayActForWhom(t *testing.T) {
@@ -50,7 +50,7 @@ func TestWhoMayActForWhom(t *testing.T) {
 	}
 
 	checkWho(t, "calls a method for people", readers&^(theOperator|programs), func(kind kinds) bool {
-		return guard.Authorize(t.Context(), kind.request(&Method{Grant: mayRead, Rules: Rules{NeedsAccount: true}}, aboutOurGroup())) == nil
+		return guard.Authorize(t.Context(), kind.request(&Method{Grant: mayRead, NeedsAccount: true}, aboutOurGroup())) == nil
 	})
 
 	dispute := &commandv1.RecordAct{Workspace: "dsm", Decision: "orari:s:d"}

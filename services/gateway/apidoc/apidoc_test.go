@@ -107,7 +107,7 @@ func asyncAPI(t *testing.T) map[string]any {
 // resolve resolves a JSON pointer that begins with #/.
 func resolve(doc map[string]any, ref string) any {
 	var current any = doc
-	for _, part := range strings.Split(strings.TrimPrefix(ref, "#/"), "/") {
+	for part := range strings.SplitSeq(strings.TrimPrefix(ref, "#/"), "/") {
 		o, ok := current.(map[string]any)
 		if !ok {
 			return nil

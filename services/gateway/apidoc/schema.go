@@ -1,6 +1,8 @@
 package apidoc
 
 import (
+	"strings"
+
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
@@ -148,11 +150,12 @@ func (s *schemas) valueSchema(f protoreflect.FieldDescriptor) object {
 
 func enumSchema(enum protoreflect.EnumDescriptor) object {
 	var names []string
-	description := comment(enum)
+	var description strings.Builder
+	description.WriteString(comment(enum))
 	for _, value := range elements(enum.Values()) {
 		names = append(names, string(value.Name()))
-		description += "\n* `" + string(value.Name()) + "`: " + comment(value)
+		description.WriteString("\n* `" + string(value.Name()) + "`: " + comment(value))
 	}
 
-	return object{"type": "string", "enum": names, "description": description}
+	return object{"type": "string", "enum": names, "description": description.String()}
 }

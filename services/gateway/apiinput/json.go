@@ -39,7 +39,7 @@ func DecodeJSON(data []byte, request proto.Message) error {
 		refusal.Args["field"] = field[1]
 	}
 
-	fault := &Fault{Refusal: refusal, Form: Form{Name: "json", Example: "{…}"}, StandsAlone: true}
+	fault := &Fault{Refusal: refusal, Name: "json", Example: "{…}", StandsAlone: true}
 	if position := positionPattern.FindStringSubmatch(err.Error()); position != nil {
 		refusal.Args["line"], refusal.Args["column"] = position[1], position[2]
 

@@ -21,7 +21,7 @@ func TestBudget_SenderHoldsOnlyItsShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		part := newBudgetPart(10, 6, DefaultLimits)
 		reserve := func(account string, bytes int64, wantCode string) (release func()) {
-			ctx := access.NewContext(t.Context(), &access.RequestContext{Caller: access.Caller{Account: account}})
+			ctx := access.NewContext(t.Context(), &access.RequestContext{Account: account})
 			release, err := part.reserve(ctx, bytes)
 			if got := decider.CodeOf(err); got != wantCode {
 				t.Errorf("%d bytes for %q: refusal %q, want %q", bytes, account, got, wantCode)
@@ -49,7 +49,7 @@ func TestBudget_StrangersLeaveAWholeShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		part := newBudgetPart(workBytes, workShare, DefaultLimits)
 		for _, account := range []string{"", "ada"} {
-			ctx := access.NewContext(t.Context(), &access.RequestContext{Caller: access.Caller{Account: account}})
+			ctx := access.NewContext(t.Context(), &access.RequestContext{Account: account})
 			if _, err := part.reserve(ctx, workShare); err != nil {
 				t.Errorf("the largest request of %q: got %v, want room", account, err)
 			}

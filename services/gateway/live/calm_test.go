@@ -15,7 +15,7 @@ func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			document := &topic{
-				hub: &Hub{Config: Config{Limits: DefaultLimits}}, changed: make(chan struct{}, 1),
+				hub: &Hub{Limits: DefaultLimits}, changed: make(chan struct{}, 1),
 				subscribers: map[*socket]struct{}{}, lastPushAt: time.Now(), result: &queryResult{content: make([]byte, room.bytes)},
 			}
 

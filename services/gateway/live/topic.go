@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -391,8 +392,8 @@ func (t *topic) confirmUnchanged(sequence uint64) {
 // the whole result, which is then cheaper to send.
 func (t *topic) trimPastVersions() {
 	patchBytes := 0
-	for i := len(t.pastVersions) - 1; i >= 0; i-- {
-		patchBytes += t.pastVersions[i].patchToNext.size
+	for i, v := range slices.Backward(t.pastVersions) {
+		patchBytes += v.patchToNext.size
 		versionCount := len(t.pastVersions) - i
 		if versionCount > t.hub.Limits.maxPastVersions || patchBytes > t.result.jsonSize {
 			t.pastVersions = append([]version(nil), t.pastVersions[i+1:]...) // copy, to free the dropped versions

@@ -153,7 +153,7 @@ func (rp *Replies) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 func Language(header http.Header) string {
 	supported := catalogue.Languages()
 	best, bestQuality := catalogue.Italian, 0.0
-	for _, item := range strings.Split(header.Get("Accept-Language"), ",") {
+	for item := range strings.SplitSeq(header.Get("Accept-Language"), ",") {
 		tag, params, _ := strings.Cut(item, ";")
 		quality := 1.0
 		if value, ok := strings.CutPrefix(strings.TrimSpace(params), "q="); ok {

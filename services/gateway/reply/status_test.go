@@ -59,7 +59,7 @@ func TestRefusalsMapToConnectCodes(t *testing.T) {
 
 	catalogued, expected := catalogue.Codes("en"), map[string]string{}
 	for want, codes := range expectedCodes {
-		for _, code := range strings.Fields(codes) {
+		for code := range strings.FieldsSeq(codes) {
 			expected[code] = want
 			if !slices.Contains(catalogued, code) {
 				t.Errorf("%s is missing in the catalogue, want only existing codes here", code)

@@ -76,7 +76,7 @@ func WriteWithETag(w http.ResponseWriter, r *http.Request, contentType string, d
 	header.Set("Cache-Control", "private, no-cache")
 	header.Set("Vary", "Authorization, Cookie, Accept-Language, Accept-Encoding")
 
-	for _, item := range strings.Split(r.Header.Get("If-None-Match"), ",") {
+	for item := range strings.SplitSeq(r.Header.Get("If-None-Match"), ",") {
 		clientTag := strings.TrimPrefix(strings.TrimSpace(item), "W/")
 		if clientTag == tag || clientTag == "*" {
 			w.WriteHeader(http.StatusNotModified)

@@ -60,7 +60,7 @@ func bind(descriptor protoreflect.MethodDescriptor, config *methodConfig) (*Meth
 		emptyRequest := (&commandv1.Command{}).ProtoReflect().NewField(field).Message()
 		emptyReceipt := (&commandv1.Receipt{}).ProtoReflect()
 		config = &methodConfig{
-			methodPipeline: methodPipeline{requestType: emptyRequest.Type(), responseType: emptyReceipt.Type()},
+			requestType: emptyRequest.Type(), responseType: emptyReceipt.Type(),
 		}
 	}
 	hasRedaction := config != nil && config.redact != nil

@@ -138,8 +138,8 @@ func apiQuery[Req, Resp proto.Message](
 	method call.Method[Req, Resp], redact func(access.Reader, Resp), options ...option,
 ) Query[Req, Resp] {
 	defaultConfig := methodConfig{
-		Rules:          access.Rules{EvaluatorLogKind: access.ReadOfStatistics},
-		methodPipeline: methodPipeline{isQuery: true, redact: untypedRedaction(redact)},
+		EvaluatorLogKind: access.ReadOfStatistics,
+		isQuery:          true, redact: untypedRedaction(redact),
 	}
 	query := Query[Req, Resp]{Endpoint: declare[Req, Resp](defaultConfig, options), InternalQuery: privateQuery(method)}
 
@@ -158,7 +158,7 @@ func apiHandler[Req, Resp proto.Message](
 		return handle(api, ctx, access.FromContext(ctx), message.(Req))
 	}
 	defaultConfig := methodConfig{
-		methodPipeline: methodPipeline{accessLogTiming: logBeforeSending, send: send, redact: untypedRedaction(redact)},
+		accessLogTiming: logBeforeSending, send: send, redact: untypedRedaction(redact),
 	}
 
 	return declare[Req, Resp](defaultConfig, options)

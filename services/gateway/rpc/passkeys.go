@@ -5,8 +5,6 @@ import (
 	"encoding/base64"
 	"net/url"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/bus/call/peoplecall"
 	"tavolo/pkg/domain/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -115,7 +113,7 @@ func (api *API) setPasskeyPolicy(
 ) (*apiv1.ListPasskeysResponse, error) {
 	// This call checks the caller's passkey. Because Required is set, it then stores that value as the new policy.
 	_, err := api.CallPeople(ctx, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
-		Account: reqCtx.Account, Here: reqCtx.Device, Workspace: req.Workspace, Required: proto.Bool(req.Required),
+		Account: reqCtx.Account, Here: reqCtx.Device, Workspace: req.Workspace, Required: new(req.Required),
 	})
 	if err != nil || reqCtx.Operator { // the server's operator has no passkeys to list
 		return &apiv1.ListPasskeysResponse{}, err

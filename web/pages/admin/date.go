@@ -93,7 +93,7 @@ func (q *ClockCheckPage) checkAnswer(loc doc.Locale, day, month int) (problem st
 // because a date picker preselects the date of the visitor's device. That device may be the server itself.
 func dateForm(loc doc.Locale, day, month int) forms.Form {
 	dropDown := func(name, label string, count, chosen int, text func(string) string) forms.ExtraField {
-		selectField := forms.ExtraField{Field: forms.Field{Label: label}, Name: name, Options: []forms.Option{{}}}
+		selectField := forms.ExtraField{Label: label, Name: name, Options: []forms.Option{{}}}
 		for i := 1; i <= count; i++ {
 			value := strconv.Itoa(i)
 			selectField.Options = append(selectField.Options, forms.Option{Value: value, Text: text(value), Chosen: i == chosen})

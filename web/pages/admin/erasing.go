@@ -128,7 +128,7 @@ func (t erasableTexts) page(loc doc.Locale, viewer forms.Viewer) forms.Page {
 	form.Details = []forms.ExtraField{
 		{
 			Name: "who", Type: "checkbox", Options: options,
-			Field: forms.Field{Label: loc.Say("page/erase-which"), Hint: loc.Say("page/erase-which-hint")},
+			Label: loc.Say("page/erase-which"), Hint: loc.Say("page/erase-which-hint"),
 		},
 		{Name: "text", Type: "text", Field: *form.Text},
 	}

@@ -44,7 +44,7 @@ func (p figuresPage) build(loc doc.Locale) forms.Page {
 			Button: loc.Say("page/send-figures-allow"), Act: actionAllowFetch,
 			Details: []forms.ExtraField{{
 				Name: "text", Type: "text",
-				Field: forms.Field{Label: loc.Say("page/send-figures-name"), Value: p.name, Required: true},
+				Label: loc.Say("page/send-figures-name"), Value: p.name, Required: true,
 			}},
 		}},
 	}

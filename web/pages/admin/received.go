@@ -123,7 +123,7 @@ func (p receivedPage) addressForm(loc doc.Locale) forms.Form {
 }
 
 func (p receivedPage) field(loc doc.Locale, action, name, labelKey, hintKey string) forms.ExtraField {
-	field := forms.ExtraField{Name: name, Type: "text", Field: forms.Field{Label: loc.Say(labelKey), Hint: loc.Say(hintKey)}}
+	field := forms.ExtraField{Name: name, Type: "text", Label: loc.Say(labelKey), Hint: loc.Say(hintKey)}
 	if p.rejected.Get("do") == action {
 		field.Value = p.rejected.Get(name)
 	}

@@ -26,8 +26,8 @@ func loadHappenedForm(r *site.Request, sent url.Values) (happenedForm, error) {
 
 	viewer, err := site.LoadViewer(r)
 	return happenedForm{
-		Builder: Builder{People: doc.NewGroupPeople(r.Locale(), group.GetParticipants()), Decision: view},
-		viewer:  viewer, group: group, today: italy.Day(r.Now()), sent: sent,
+		People: doc.NewGroupPeople(r.Locale(), group.GetParticipants()), Decision: view,
+		viewer: viewer, group: group, today: italy.Day(r.Now()), sent: sent,
 	}, err
 }
 

@@ -101,7 +101,7 @@ func (f *pastFields) inForm() []forms.ExtraField {
 func (f *pastFields) add(name, inputType, label, value string, options ...forms.Option) {
 	f.recorded.Set(name, value)
 	f.shown = append(f.shown, forms.ExtraField{
-		Name: name, Type: inputType, Field: forms.Field{Label: label, Value: value}, Options: options,
+		Name: name, Type: inputType, Label: label, Value: value, Options: options,
 	})
 }
 

@@ -90,7 +90,7 @@ func (b Builder) mayShowAttendance(present uint32, groupSize *int) bool {
 // "user+family". It returns nil if the size of any of the groups may not be shown.
 func (b Builder) combinedHeadCount(joinedCodes string) *int {
 	visibleCounts, total := b.visibleCounts(), 0
-	for _, code := range strings.Split(joinedCodes, "+") {
+	for code := range strings.SplitSeq(joinedCodes, "+") {
 		size, disclosed := visibleCounts.Sizes[code]
 		if !disclosed {
 			return nil

@@ -10,7 +10,6 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/domain/disclosure"
-	"tavolo/pkg/formats/doc"
 	"tavolo/pkg/formats/doc/doctest"
 	"tavolo/pkg/formats/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -108,13 +107,13 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 		}
 
 		decision := voted(votes)
-		plain := Builder{People: doc.People{Anonymous: true}, Decision: decision}.visibleCounts()
+		plain := Builder{Anonymous: true, Decision: decision}.visibleCounts()
 		if plain.Sizes != nil || plain.Parts != nil {
 			t.Fatalf("%v: figures under a rule that counts no sides = %+v, want none by side", votes, plain)
 		}
 
 		decision.Charter.Rule.Quorum = &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}}
-		ofHiddenSides := Builder{People: doc.People{Anonymous: true}, Decision: decision}.visibleCounts()
+		ofHiddenSides := Builder{Anonymous: true, Decision: decision}.visibleCounts()
 		if len(ofHiddenSides.Sizes) > 0 || len(ofHiddenSides.Parts) > 0 {
 			t.Fatalf("%v: figures of a view without its sides = %+v, want none by side", votes, ofHiddenSides)
 		}
@@ -124,7 +123,7 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 		}
 		figures := disclosure.Vote{Voters: sizes, All: export.Count(decision).All, Parts: export.Count(decision).Parts}.FiguresUnder(disclosure.Thresholds{disclosure.People})
 
-		got := Builder{People: doc.People{Anonymous: true}, Decision: decision}.visibleCounts()
+		got := Builder{Anonymous: true, Decision: decision}.visibleCounts()
 		if !maps.Equal(got.Sizes, figures.Sizes) || (got.Tally == nil) != (figures.Tally == nil) ||
 			(got.Voters == nil) != (figures.Voters == nil) || !maps.Equal(got.Parts, figures.Parts) {
 			t.Fatalf("%v: figures of the page = %+v, want those of the feeds, %+v", votes, got, figures)

@@ -117,7 +117,7 @@ func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 func (s pageState) proposalPage(group *apiv1.InitiativeView) forms.Page {
 	previousInput := s.formValues(actionProposeItem, forms.Submission{})
 	// All forms share the same field names. The field "who" arrives as Subject, and here it carries the purpose.
-	purposeField := forms.ExtraField{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}
+	purposeField := forms.ExtraField{Name: "who", Label: s.Say("page/propose-purpose")}
 	for enumNumber := range int32(len(eventv1.ItemPurpose_name)) {
 		purpose := eventv1.ItemPurpose(enumNumber)
 		label := cmp.Or(s.Label(purpose), s.Say("page/propose-unsaid")) // the unspecified purpose has no label
@@ -125,9 +125,10 @@ func (s pageState) proposalPage(group *apiv1.InitiativeView) forms.Page {
 		purposeField.Options = append(purposeField.Options, option)
 	}
 	// The shared field "when" arrives as Time, and here it carries the duration in minutes.
-	durationField := forms.ExtraField{Name: "when", Type: "number", Field: forms.Field{
+	durationField := forms.ExtraField{
+		Name: "when", Type: "number",
 		Label: s.Say("page/propose-minutes"), Hint: s.Say("page/propose-minutes-hint"), Value: previousInput.Time,
-	}}
+	}
 
 	page := s.formPage("page/group-propose")
 	form := s.addUntitledForm(&page, actionProposeItem, previousInput.Subject)
@@ -142,7 +143,7 @@ func (s pageState) proposalPage(group *apiv1.InitiativeView) forms.Page {
 // proposerField arrives in Submission.Initial, the one shared field that the form has left.
 func (s pageState) proposerField(group *apiv1.InitiativeView, chosen string) forms.ExtraField {
 	field := forms.ExtraField{
-		Name: "initial", Field: forms.Field{Label: s.Say("page/propose-proposer")},
+		Name: "initial", Label: s.Say("page/propose-proposer"),
 		Options: []forms.Option{{Text: s.Say("page/propose-proposer-unsaid")}},
 	}
 

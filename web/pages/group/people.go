@@ -222,11 +222,12 @@ func (s pageState) headCountText(total int, stakeholderGroups []*apiv1.SideView)
 	}
 	byRank := func(a, b *apiv1.SideView) int { return rank(a) - rank(b) }
 
-	text := s.Say("page/group-people-n", "n", total) + "."
+	var text strings.Builder
+	text.WriteString(s.Say("page/group-people-n", "n", total) + ".")
 	for _, group := range slices.SortedStableFunc(slices.Values(stakeholderGroups), byRank) {
-		text += " " + s.Constituency(group.Constituency) + ": " + doc.Itoa(group.People) + "."
+		text.WriteString(" " + s.Constituency(group.Constituency) + ": " + doc.Itoa(group.People) + ".")
 	}
-	return text
+	return text.String()
 }
 
 func (s pageState) peopleLinks() (links []link) {

@@ -77,11 +77,12 @@ func (s pageState) isMember() bool { return s.Me != "" }
 
 func newGroupRequest(r *site.Request, reader forms.Viewer) groupRequest {
 	groupRef := r.InitiativeOf(r.PathValue("initiative"))
-	return groupRequest{http: r, pageState: pageState{
+	return groupRequest{
+		http:   r,
 		Locale: r.Locale(), Viewer: reader, groupID: groupRef.Initiative, now: r.Now(),
 		canParticipate: r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART,
 		isEvaluator:    r.Caller().Evaluates(groupRef),
-	}}
+	}
 }
 
 // serveStart serves the client's start page, but refuses like the other tabs.

@@ -14,7 +14,6 @@ import (
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/forms"
 )
 
 const (
@@ -87,7 +86,7 @@ func showSearch(r *site.Request) error {
 
 func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 	newPageState := func(workspace, initiative string) pageState {
-		return pageState{Locale: r.Locale(), Viewer: forms.Viewer{Workspace: workspace}, groupID: initiative}
+		return pageState{Locale: r.Locale(), Workspace: workspace, groupID: initiative}
 	}
 	if groupID := r.PathValue("initiative"); groupID != "" {
 		permissionErr := r.API.Permit(r.Context(), &apiv1.SearchGroupRequest{Workspace: r.Workspace(), Initiative: groupID})

@@ -91,7 +91,7 @@ func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 		names, chosen := doc.NewGroupPeople(s.Locale, doc.MembersAndGuests(group)), strings.Fields(input.Subject)
 		who := forms.ExtraField{
 			Name: "who", Type: "checkbox",
-			Field: forms.Field{Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint")},
+			Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint"),
 		}
 		for _, member := range members {
 			id := member.Participant

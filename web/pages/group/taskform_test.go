@@ -15,7 +15,7 @@ func TestTaskFormSendsOnlyWhatWasChanged(t *testing.T) {
 	t.Parallel()
 
 	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada"}, {Participant: "enzo"}}}
-	page := pageState{Locale: "it", Viewer: forms.Viewer{Facilitates: true, NewCommandID: func() string { return "" }}}
+	page := pageState{Locale: "it", Facilitates: true, NewCommandID: func() string { return "" }}
 	shown := &apiv1.TaskView{Number: 1, Text: "Prezzi", Participant: "enzo", Others: []string{"ada", "former"}, Due: "2027-03-04"}
 	changedMeanwhile := &apiv1.TaskView{Number: 1, Text: "Orari", Due: "2027-04-01"}
 
@@ -29,7 +29,7 @@ func TestTaskFormSendsOnlyWhatWasChanged(t *testing.T) {
 		"the people": {shown, changedMeanwhile, "Prezzi", "", "2027-03-04",
 			&commandv1.ChangeTask{Number: 1, People: &commandv1.TaskPeople{}}},
 		"the day": {shown, changedMeanwhile, "Prezzi", "ada enzo", "",
-			&commandv1.ChangeTask{Number: 1, Due: proto.String("")}},
+			&commandv1.ChangeTask{Number: 1, Due: new("")}},
 		"a new task of a decision": {&apiv1.TaskView{}, &apiv1.TaskView{Decision: "g:s:d"}, "Prezzi", "ada enzo", "",
 			&commandv1.TakeTask{Text: rpc.ClearText("Prezzi"), Participant: "ada", Others: []string{"enzo"}, Decision: "g:s:d"}},
 	} {
@@ -46,7 +46,7 @@ func TestTaskFormSendsOnlyWhatWasChanged(t *testing.T) {
 func TestTaskFormWithoutInitialValuesIsShownAgain(t *testing.T) {
 	t.Parallel()
 
-	page := pageState{Locale: "it", Viewer: forms.Viewer{Facilitates: true, NewCommandID: func() string { return "" }}}
+	page := pageState{Locale: "it", Facilitates: true, NewCommandID: func() string { return "" }}
 	task := &apiv1.TaskView{Number: 1, Text: "Prezzi", Due: "2027-03-04"}
 	submitted := forms.Submission{Act: actionSaveTask, Text: "Prezzi"}
 	if got := page.taskCommand(task, submitted); got != nil {

@@ -260,7 +260,8 @@ func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 	// passages 3 and 5 of revision 12, and "12" alone keeps none.
 	draftRevision := doc.Itoa(b.document.Change)
 	options := []forms.Option{{Value: draftRevision, Text: b.Say("page/text-leave-out")}}
-	keepAllOptionValue := draftRevision
+	var keepAllOptionValue strings.Builder
+	keepAllOptionValue.WriteString(draftRevision)
 	isWrittenByGroup := b.document.Source == ""
 	for _, passage := range b.document.Passages {
 		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED && isWrittenByGroup {
@@ -268,7 +269,7 @@ func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 			options = append(options, forms.Option{
 				Value: draftRevision + suffix, Text: b.Say("page/text-keep", "n", passage.ShownNumber),
 			})
-			keepAllOptionValue += suffix
+			keepAllOptionValue.WriteString(suffix)
 		}
 	}
 
@@ -276,7 +277,7 @@ func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 	case len(options) == 1:
 		return nil
 	case len(options) > 2:
-		options = append(options, forms.Option{Value: keepAllOptionValue, Text: b.Say("page/text-keep-all")})
+		options = append(options, forms.Option{Value: keepAllOptionValue.String(), Text: b.Say("page/text-keep-all")})
 	}
 
 	return &forms.ChoiceField{Label: b.Say("page/text-rejected"), Options: options}
@@ -435,7 +436,7 @@ func formatRevisionNumbers(passage *apiv1.PassageView) string {
 
 // Malformed entries are skipped.
 func parseNumbers(list string) (numbers []uint32) {
-	for _, field := range strings.Fields(list) {
+	for field := range strings.FieldsSeq(list) {
 		if number, err := strconv.ParseUint(field, 10, 32); err == nil {
 			numbers = append(numbers, uint32(number))
 		}

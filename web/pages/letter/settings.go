@@ -70,7 +70,7 @@ func (s settings) page(reader forms.Viewer) forms.Page {
 		options = append(options, forms.Option{Value: id, Text: people.Name(id), Chosen: id == management.GetParticipant()})
 	}
 	form := page.AddForm(loc, reader, actionNameMember, "", "", "")
-	form.Details = []forms.ExtraField{{Name: "who", Options: options, Field: forms.Field{Label: loc.Say("page/who")}}}
+	form.Details = []forms.ExtraField{{Name: "who", Options: options, Label: loc.Say("page/who")}}
 
 	addLink := func(action, subject, name, quote string) {
 		form := page.AddForm(loc, reader, action, subject, quote, "")

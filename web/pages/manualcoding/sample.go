@@ -121,7 +121,7 @@ var roleExplanations = map[string]string{
 
 func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSamples []StartedSample) JudgingPage {
 	page := JudgingPage{
-		Document: doc.Document{Kind: departmentName, Title: loc.Plain("page/coding")}, Problem: problem,
+		Kind: departmentName, Title: loc.Plain("page/coding"), Problem: problem,
 		Begin: &DrawSampleForm{DefaultSize: defaultSampleSize, MaxSize: maxSampleSize},
 	}
 	page.Blocks = []doc.Block{
@@ -166,10 +166,8 @@ func decisionPage(
 	decision := input.Decision
 	builder := decisions.Builder{People: doc.NewGroupPeople(loc, nil), Decision: decision}
 	page := JudgingPage{
-		Document: doc.Document{
-			Kind:  loc.Say("page/coding-at", "n", index+1, "all", len(sample.Decisions)),
-			Title: doc.UserText(feedv1.Wording(decision)),
-		},
+		Kind:    loc.Say("page/coding-at", "n", index+1, "all", len(sample.Decisions)),
+		Title:   doc.UserText(feedv1.Wording(decision)),
 		Problem: problem,
 	}
 
@@ -270,7 +268,7 @@ func (s DecisionSample) Agreement(raterA, raterB int) (evidence.Agreement, [][]i
 }
 
 func resultPage(loc doc.Locale, sample DecisionSample, departmentName string) JudgingPage {
-	page := JudgingPage{Document: doc.Document{Kind: departmentName, Title: loc.Plain("page/coding-result")}}
+	page := JudgingPage{Kind: departmentName, Title: loc.Plain("page/coding-result")}
 	page.Actions = doc.Line{
 		loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
 		loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),

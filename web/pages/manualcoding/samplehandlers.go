@@ -303,7 +303,7 @@ func loadDecisionToJudge(
 	}
 	counts = countParticipation(decision, group.GetParticipants(), spoke, sample.UserDefinition)
 
-	evaluator := access.Reader{Audience: access.Audience{IsEvaluator: true}}
+	evaluator := access.Reader{IsEvaluator: true}
 	evaluator.RedactDecision(decision)
 	evaluator.RedactInitiative(group)
 

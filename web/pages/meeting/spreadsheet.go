@@ -48,11 +48,12 @@ var spreadsheetFormats = map[string]struct {
 
 // writeBlankCSV writes the format that Excel expects in Italy: semicolons and a UTF-8 byte order mark.
 func writeBlankCSV(w io.Writer, loc doc.Locale) error {
-	text := "\ufeff"
+	var text strings.Builder
+	text.WriteString("\ufeff")
 	for _, row := range spreadsheetRows(loc) {
-		text += strings.Join(row, ";") + "\r\n"
+		text.WriteString(strings.Join(row, ";") + "\r\n")
 	}
-	_, err := io.WriteString(w, text)
+	_, err := io.WriteString(w, text.String())
 	return err
 }
 

@@ -38,13 +38,13 @@ func namesQuestion(r *site.Request, values url.Values) []forms.ExtraField {
 
 	question := forms.ExtraField{
 		Name: "dismissed", Type: "checkbox",
-		Field: forms.Field{Label: r.Say("page/letterhead-names"), Hint: r.Say("page/letterhead-names-hint")},
+		Label: r.Say("page/letterhead-names"), Hint: r.Say("page/letterhead-names-hint"),
 	}
 	for name := range strings.SplitSeq(normalizedText(found), "\n") {
 		question.Options = append(question.Options,
 			forms.Option{Value: name, Text: name, Chosen: slices.Contains(values["dismissed"], name)})
 	}
-	return []forms.ExtraField{question, {Name: "found", Type: "hidden", Field: forms.Field{Value: found}}}
+	return []forms.ExtraField{question, {Name: "found", Type: "hidden", Value: found}}
 }
 
 // dismissNames takes the mark off the runs that the writer ticked. It returns found with each further name once.

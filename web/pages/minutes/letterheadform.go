@@ -39,7 +39,7 @@ func letterheadPage(r *site.Request, values url.Values, problem string) forms.Pa
 	for _, field := range letterheadFields {
 		form.Details = append(form.Details, forms.ExtraField{
 			Name: field.name, Type: "textarea",
-			Field: forms.Field{Label: r.Locale().Label(field.part), Hint: r.Say(field.hint), Value: values.Get(field.name)},
+			Label: r.Locale().Label(field.part), Hint: r.Say(field.hint), Value: values.Get(field.name),
 		})
 	}
 	form.Details = append(form.Details, forms.InitialField(values.Get("initial")))

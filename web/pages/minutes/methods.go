@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"strings"
 	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -11,13 +12,14 @@ func (b builder) activities() []doc.Block {
 	var lines []doc.Line
 	// In the API and the translation keys, such an activity is called a "form".
 	for _, activity := range b.input.Session.GetForms() {
-		text := doc.FormatClock(activity.At) + ". " + b.activityText(activity)
+		var text strings.Builder
+		text.WriteString(doc.FormatClock(activity.At) + ". " + b.activityText(activity))
 		for _, item := range b.input.Session.GetItems() {
 			if item.Id == activity.Item && activity.Item != "" {
-				text += " " + b.Say("page/form-on", "title", item.Title)
+				text.WriteString(" " + b.Say("page/form-on", "title", item.Title))
 			}
 		}
-		lines = append(lines, doc.Plain(text))
+		lines = append(lines, doc.Plain(text.String()))
 	}
 	return b.OptionalList("forms", "page/forms", lines)
 }

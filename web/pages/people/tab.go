@@ -134,7 +134,7 @@ func groupTitle(table *apiv1.MarkTable) string {
 }
 
 func (w writer) personRow(person *apiv1.MarkRow, address string) personRow {
-	row := personRow{Link: doc.Link{Text: w.words.Name(person), Href: address}, Attendance: "–", LastCame: "–"}
+	row := personRow{Text: w.words.Name(person), Href: address, Attendance: "–", LastCame: "–"}
 	if person.Meetings > 0 {
 		row.Attendance = w.Say("page/count-of", "count", person.Attended, "all", person.Meetings)
 		row.LastCame = w.Say("page/marks-never")

@@ -63,7 +63,7 @@ func answerCodesPage(
 	loc doc.Locale, workspace string, view *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
 	codes map[string]string,
 ) CodeSheetPage {
-	page := CodeSheetPage{Layout: Layout{Kind: loc.Say("page/ask-paper"), Title: view.Title}}
+	page := CodeSheetPage{Kind: loc.Say("page/ask-paper"), Title: view.Title}
 	page.Links = []doc.Link{{Text: loc.Say("page/ask-back-to"), Href: doc.QuestionnaireAddress(workspace, view.Id)}}
 	people := doc.NewGroupPeople(loc, participants)
 

@@ -184,7 +184,7 @@ func notAskedPage(loc doc.Locale, view *apiv1.QuestionnaireView) Layout {
 }
 
 func codePage(loc doc.Locale, code, problem string) CodePage {
-	page := CodePage{Layout: Layout{Kind: loc.Say("page/ask"), Title: loc.Say("page/ask-with-a-code")}, Code: code}
+	page := CodePage{Kind: loc.Say("page/ask"), Title: loc.Say("page/ask-with-a-code"), Code: code}
 	page.addProblem(problem)
 	return page
 }

@@ -102,8 +102,7 @@ func validateAnswers(
 			lengthCheckedAnswers = answers[len(answers)-1:]
 		}
 
-		var refusal *decider.Refusal
-		if errors.As(questionnaire.CheckTexts(lengthCheckedAnswers), &refusal) {
+		if refusal, ok := errors.AsType[*decider.Refusal](questionnaire.CheckTexts(lengthCheckedAnswers)); ok {
 			return nil, &answerProblem{index: i, message: catalogue.Sentence(refusal.Code, string(loc), refusal.Args)}
 		}
 	}

@@ -68,7 +68,7 @@ func newQuestionnairePage(loc doc.Locale, group *apiv1.InitiativeView, form url.
 		})
 	}
 
-	return EditorPage{Layout: Layout{Kind: group.GetInitiative().GetTitle(), Title: loc.Say("page/ask-new")}, New: draft}
+	return EditorPage{Kind: group.GetInitiative().GetTitle(), Title: loc.Say("page/ask-new"), New: draft}
 }
 
 // checkDraftLength refuses a draft that is too long to show, because its page needs 70 kB of memory for each question.
@@ -103,7 +103,7 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []QuestionEditor
 		for _, kind := range questionKinds {
 			code := doc.Itoa(int(kind))
 			question.Kinds = append(question.Kinds, KindOption{
-				Option: forms.Option{Value: code, Text: loc.Label(kind), Chosen: valueAt(form, "kind", i) == code},
+				Value: code, Text: loc.Label(kind), Chosen: valueAt(form, "kind", i) == code,
 				IsFree: kind != eventv1.QuestionKind_QUESTION_KIND_ONE && kind != eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
 			})
 		}

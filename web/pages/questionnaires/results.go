@@ -94,7 +94,7 @@ func isAgreed(question *apiv1.QuestionView) bool {
 }
 
 func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.ParticipantView) ResultPage {
-	page := ResultPage{Layout: Layout{Kind: loc.Say("page/ask-rate"), Title: view.Title, Notes: StateNotes(loc, view)}}
+	page := ResultPage{Kind: loc.Say("page/ask-rate"), Title: view.Title, Notes: StateNotes(loc, view)}
 	if isAskedCountFromOpening(view) {
 		page.Notes = append(page.Notes, loc.Say("page/ask-asked-at-opening", "n", view.Asked))
 	}

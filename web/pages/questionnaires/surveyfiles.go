@@ -108,7 +108,7 @@ func addTextColumns(
 		}
 
 		label := cmp.Or(question.Text, question.Code)
-		column := export.Column{Name: question.Code, Labels: export.Labels{It: label, En: label}}
+		column := export.Column{Name: question.Code, It: label, En: label}
 		addColumn(table, column, func(row int) any {
 			if answer := textAnswer(row, question); answer != "" {
 				return answer
@@ -182,7 +182,7 @@ func removeComputedRoleColumn(table *export.Table) {
 func addRegions(table *export.Table, view *apiv1.QuestionnaireView, respondents []string) {
 	column := export.Column{Name: "region", Labels: export.LabelsFor("column/region"), Kind: export.Code}
 	for _, r := range territory.Regions() {
-		column.Values = append(column.Values, export.Value{Code: r.Code, Labels: export.Labels{It: r.It, En: r.En}})
+		column.Values = append(column.Values, export.Value{Code: r.Code, It: r.It, En: r.En})
 	}
 
 	table.Columns = append(table.Columns, column)
@@ -201,7 +201,7 @@ func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) ex
 	index := slices.IndexFunc(view.Questions, func(q *apiv1.QuestionView) bool { return q.Code == source.Question })
 	question := view.Questions[index]
 	column := export.Column{
-		Name: source.Name(), Labels: export.Labels{It: question.Text, En: question.Text}, Kind: export.Code, Numeric: true,
+		Name: source.Name(), It: question.Text, En: question.Text, Kind: export.Code, Numeric: true,
 	}
 
 	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
@@ -209,9 +209,8 @@ func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) ex
 	}
 
 	labelValue := func(code string, label func(loc doc.Locale) string) {
-		column.Values = append(column.Values, export.Value{Code: code, Labels: export.Labels{
-			It: label(fileItalian), En: label(fileEnglish),
-		}})
+		column.Values = append(column.Values, export.Value{Code: code,
+			It: label(fileItalian), En: label(fileEnglish)})
 	}
 
 	labelValue(strconv.Itoa(questionnaire.NotAsked), func(loc doc.Locale) string { return loc.Say("page/ask-not-asked") })
@@ -319,9 +318,8 @@ func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
 	}
 
 	for _, kind := range questionKinds {
-		kindColumn.Values = append(kindColumn.Values, export.Value{Code: kindCode(kind), Labels: export.Labels{
-			It: fileItalian.Label(kind), En: fileEnglish.Label(kind),
-		}})
+		kindColumn.Values = append(kindColumn.Values, export.Value{Code: kindCode(kind),
+			It: fileItalian.Label(kind), En: fileEnglish.Label(kind)})
 	}
 
 	table := export.NewTable("questions", []export.Column{

@@ -31,7 +31,7 @@ const departmentsFile, decisionsFile = "/departments.csv", "/decisions.csv"
 func downloadCSV(s *tabs.Selection, name string, headings []string, rows [][]string) error {
 	table := &export.Table{Name: name}
 	for i, heading := range headings {
-		table.Columns = append(table.Columns, export.Column{Name: "c" + doc.Itoa(i), Labels: export.Labels{It: heading, En: heading}})
+		table.Columns = append(table.Columns, export.Column{Name: "c" + doc.Itoa(i), It: heading, En: heading})
 	}
 
 	cellByText := map[string]any{} // most texts repeat, and cleaning one is slow

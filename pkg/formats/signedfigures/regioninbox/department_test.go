@@ -27,7 +27,7 @@ func sampleDepartment() *Department {
 	}
 
 	detail := &signedfigures.Detail{SignedFigures: &apiv1.SignedFigures{Views: []*apiv1.SignedView{view}}}
-	return &Department{Department: signedfigures.Department{ID: "dsm", Detail: detail}, SignedAt: day("2026-05-04")}
+	return &Department{ID: "dsm", Detail: detail, SignedAt: day("2026-05-04")}
 }
 
 func TestExcerpt_AnswersOnlyWholeQuartersAndYears(t *testing.T) {

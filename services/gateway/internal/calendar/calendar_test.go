@@ -124,13 +124,13 @@ func TestCalendarFileFollowsRFC5545(t *testing.T) {
 	doctest.WantNoTexts(t, "calendar without its CR LF", strings.ReplaceAll(text, "\r\n", ""), "\n", "\r")
 	doctest.Want(t, "the calendar ends with CR LF", strings.HasSuffix(text, "\r\n"), true)
 
-	for _, line := range strings.Split(strings.TrimSuffix(text, "\r\n"), "\r\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(text, "\r\n"), "\r\n") {
 		if len(line) > 75 || !utf8.ValidString(line) {
 			t.Errorf("got the line %q of %d octets, want at most 75 and whole characters", line, len(line))
 		}
 	}
 
-	for _, line := range strings.Split(strings.TrimSuffix(strings.ReplaceAll(text, "\r\n ", ""), "\r\n"), "\r\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(strings.ReplaceAll(text, "\r\n ", ""), "\r\n"), "\r\n") {
 		if !contentLine.MatchString(line) {
 			t.Errorf("got %q, want a content line", line)
 		}

@@ -91,7 +91,7 @@ type ExtraField struct {
 
 // InitialField returns the hidden field whose value arrives in Submission.Initial.
 func InitialField(value string) ExtraField {
-	return ExtraField{Name: "initial", Type: "hidden", Field: Field{Value: value}}
+	return ExtraField{Name: "initial", Type: "hidden", Value: value}
 }
 
 // ChoosesSubject reports whether the user selects the form's Subject in a visible field (named "who"). Otherwise the
@@ -264,7 +264,7 @@ func RetryPage(loc doc.Locale, backAddress string, submitted Submission) (page P
 	form.Button = loc.Say("page/send-again")
 	// Keep a submitted time even if this action's form has no visible field for it.
 	if form.Time == nil && submitted.Time != "" {
-		form.Details = []ExtraField{{Name: "when", Type: "hidden", Field: Field{Value: submitted.Time}}}
+		form.Details = []ExtraField{{Name: "when", Type: "hidden", Value: submitted.Time}}
 	}
 	if submitted.Initial != "" {
 		form.Details = append(form.Details, InitialField(submitted.Initial))

@@ -31,7 +31,7 @@ func OpenStopped(ctx context.Context, dir string) (*DB, error) {
 		return nil, err
 	}
 
-	db := &DB{Env: Env{Keys: &keys.Store{KEK: kek}, Now: time.Now}, file: file}
+	db := &DB{Keys: &keys.Store{KEK: kek}, Now: time.Now, file: file}
 	db.LastUses = &DeviceUses{db: db}
 	if err = db.Exec(ctx, addedTablesSchema+withdrawalSchema()); err == nil {
 		err = db.Write(ctx, Conn.convertEarlierAdmissions)

@@ -93,16 +93,17 @@ func (w withdrawable) triggers() string {
 
 // withdrawalSchema drops the notes that another program has caused, such as a restore that filled in rows.
 func withdrawalSchema() string {
-	schema := `CREATE TABLE IF NOT EXISTS unlisted (kind TEXT, ids TEXT, undone INTEGER, may INTEGER) STRICT;
-		DELETE FROM unlisted;`
+	var schema strings.Builder
+	schema.WriteString(`CREATE TABLE IF NOT EXISTS unlisted (kind TEXT, ids TEXT, undone INTEGER, may INTEGER) STRICT;
+		DELETE FROM unlisted;`)
 	for _, w := range withdrawables {
-		schema += w.triggers()
+		schema.WriteString(w.triggers())
 	}
 
 	const right = "ROW.account, ROW.workspace, ROW.initiative"
 	oldRight, newRight := ofRow("OLD", right), ofRow("NEW", right)
 	lastDay := note(erasurelist.LastDay, "NEW.account, NEW.workspace", "NEW.ends = 0", "NEW.ends")
-	return schema +
+	return schema.String() +
 		trigger("right_term", "insert", "NEW.ends > 0", lastDay) +
 		trigger("right_term", "update", "NEW.ends <> OLD.ends", lastDay) +
 		trigger("right_term", "delete", "OLD.ends > 0", note(erasurelist.LastDay, "OLD.account, OLD.workspace", "1", "0")) +

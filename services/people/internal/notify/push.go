@@ -102,7 +102,7 @@ func encodeSubscription(browser *apiv1.PushBrowser, allowLoopback bool) (string,
 
 	keys := webpush.Keys{Auth: browser.Auth, P256dh: browser.P256Dh}
 	encoded, err := json.Marshal(subscription{
-		Subscription: webpush.Subscription{Endpoint: browser.Endpoint, Keys: keys}, Worker: browser.Worker,
+		Endpoint: browser.Endpoint, Keys: keys, Worker: browser.Worker,
 	})
 	return string(encoded), err
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/descope/virtualwebauthn"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -114,14 +113,14 @@ func TestAWorkspaceCanRequirePasskeys(t *testing.T) {
 	t.Parallel()
 	s, _, _ := StartWithGroup(t)
 	giulia, elena := newKeyHolder(s, "Giulia"), newKeyHolder(s, "Elena")
-	WantCode(t, giulia.check("dsm", proto.Bool(true)), "account/passkey-missing") // she would lock herself out
+	WantCode(t, giulia.check("dsm", new(true)), "account/passkey-missing") // she would lock herself out
 
 	NoError(t, giulia.use(toCreate))
-	NoError(t, giulia.check("dsm", proto.Bool(true)))
+	NoError(t, giulia.check("dsm", new(true)))
 
 	WantCode(t, elena.check("dsm", nil), "account/passkey-missing")
 	NoError(t, elena.check("another", nil))
-	WantCode(t, elena.check("dsm", proto.Bool(false)), "account/passkey-missing")
+	WantCode(t, elena.check("dsm", new(false)), "account/passkey-missing")
 }
 
 func TestAPasskeyIsValidForItsPageAndPersonOnly(t *testing.T) {

@@ -95,7 +95,7 @@ func TestFeedEntries_TellWhatRemainsOfAMeetingsSteps(t *testing.T) {
 			t.Parallel()
 			server := publicMeeting(t)
 			server.Do(askManagement(), report("csm:s1", handedOver), closeMeeting("csm:s1"),
-				&commandv1.NameManagement{Workspace: "dsm", Initiative: "csm", Participant: proto.String("p1")},
+				&commandv1.NameManagement{Workspace: "dsm", Initiative: "csm", Participant: new("p1")},
 				&commandv1.PrepareSession{Workspace: "dsm", Session: second},
 				&commandv1.OpenSession{Workspace: "dsm", Session: second})
 

@@ -1,8 +1,6 @@
 package entrycontent
 
 import (
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -40,7 +38,7 @@ func publishableFigures(vote *decision.State) *feedv1.Figures {
 		VotersByConstituency: present.Counts(publishable.Sizes), TallyByConstituency: map[string]*eventv1.Tally{},
 	}
 	if publishable.Voters != nil {
-		figures.Voters = proto.Uint32(uint32(*publishable.Voters))
+		figures.Voters = new(uint32(*publishable.Voters))
 	}
 	if publishable.Tally != nil {
 		figures.Tally = tallyMessage(*publishable.Tally)

@@ -26,7 +26,7 @@ func TestPeopleAdded_CountsOnlyBeforeVotes(t *testing.T) {
 	t.Parallel()
 
 	decisions := []evidence.ListedVote{
-		{Vote: evidence.Vote{Decision: "vote"}}, {Vote: evidence.Vote{Decision: "agreement", Traits: evidence.WasAgreement}},
+		{Decision: "vote"}, {Decision: "agreement", Traits: evidence.WasAgreement},
 	}
 	got := withoutPeopleAddedElsewhere([]evidence.Finding{
 		{Code: evidence.PeopleAdded, Decisions: []string{"agreement"}}, {Code: evidence.PeopleAdded, Decisions: []string{"vote"}},

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/aggregate"
@@ -62,7 +61,7 @@ func (s *selection) firstPageCounts(page *evidence.FirstPage, path *apiv1.Path) 
 
 func visitMessage(visit evidence.Visit) *apiv1.VisitView {
 	message := &apiv1.VisitView{
-		Day: italy.Day(visit.Day), Asked: proto.Uint32(visit.Asked), Confirmed: visit.Confirmed, Denied: visit.Denied,
+		Day: italy.Day(visit.Day), Asked: new(visit.Asked), Confirmed: visit.Confirmed, Denied: visit.Denied,
 	}
 	if visit.DecidedWithoutThem {
 		message.DecidedWithoutThem, message.WithoutThemRecorded = true, &visit.WithoutThemRecorded
@@ -97,7 +96,7 @@ func rowMessage(row evidence.MatterRow) *apiv1.MatterRow {
 	for _, part := range row.Parts {
 		partMessage := partCounts(part)
 		if part.CanBeConfirmed() {
-			partMessage.Confirmed = proto.Uint32(uint32(part.Confirmed))
+			partMessage.Confirmed = new(uint32(part.Confirmed))
 		}
 		message.Parts = append(message.Parts, partMessage)
 	}

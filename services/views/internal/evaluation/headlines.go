@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
@@ -158,9 +157,9 @@ func onlyFirstPage(headline *apiv1.Headline) *apiv1.Headline {
 func sampleSizeMessage(size evidence.Basis) *apiv1.Basis {
 	return &apiv1.Basis{
 		Decisions: uint32(size.Decisions), Meetings: uint32(size.Meetings), LeftOut: uint32(size.LeftOut),
-		Users: proto.Uint32(uint32(size.Users)), UsersIncomplete: size.UsersIncomplete, Groups: uint32(size.Groups),
+		Users: new(uint32(size.Users)), UsersIncomplete: size.UsersIncomplete, Groups: uint32(size.Groups),
 		HeldHere: uint32(size.HeldLive), WrittenLater: uint32(size.Decisions - size.HeldLive),
-		Vouching: vouchingMessage(size.Vouching), People: proto.Uint32(uint32(size.People)),
+		Vouching: vouchingMessage(size.Vouching), People: new(uint32(size.People)),
 	}
 }
 
@@ -210,7 +209,7 @@ func addVotesAndProposals(result *apiv1.Headline, data evidence.PeriodData) {
 			Matter: vote.Row(), MatterAssumed: vote.MatterAssumed, Questioned: vote.Questioned,
 		}
 		if vote.Power >= 0 { // negative if the voting power is undefined
-			row.Power = proto.Float64(vote.Power)
+			row.Power = new(vote.Power)
 		}
 		for _, code := range vote.Findings {
 			row.Findings = append(row.Findings, string(code))

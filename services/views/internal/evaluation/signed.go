@@ -34,8 +34,8 @@ func (s *selection) newSignedDepartment(file *regioninbox.Department, excerpt re
 			}
 
 			d.counts = append(d.counts, roleCount{
-				year:  quarter.Year,
-				Tally: role.Tally{Role: role.Role(tally.Role), Reason: role.Reason(tally.Reason), N: int(tally.N)},
+				year: quarter.Year,
+				Role: role.Role(tally.Role), Reason: role.Reason(tally.Reason), N: int(tally.N),
 			})
 		}
 	}

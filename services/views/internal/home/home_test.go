@@ -133,7 +133,7 @@ func TestStartPageReadsAsMuchAfterTenYearsAsAfterOne(t *testing.T) {
 				&commandv1.OpenSession{Workspace: "dsm", Session: id}, &commandv1.CloseSession{Workspace: "dsm", Session: id})
 		}
 
-		page := &groupPage{membership: membership{ws: server.CatchUp("dsm"), initiative: "csm"}, now: server.Now}
+		page := &groupPage{ws: server.CatchUp("dsm"), initiative: "csm", now: server.Now}
 		if err := page.load(context.Background()); err != nil {
 			t.Fatal(err)
 		}

@@ -41,7 +41,7 @@ type letterAsSent struct {
 func loadLetter(
 	ctx context.Context, ws *store.Workspace, group *aggregate.Aggregate, letter *initiative.Letter,
 ) (*letterAsSent, error) {
-	sent := &letterAsSent{letterReader: letterReader{load: loaderUpTo(ctx, ws, letter.Seq), now: letter.SentAt}}
+	sent := &letterAsSent{load: loaderUpTo(ctx, ws, letter.Seq), now: letter.SentAt}
 	sent.group = group.Initiative.AsInLetter(letter)
 
 	var asSent []*aggregate.Aggregate

@@ -20,11 +20,11 @@ import (
 // recordWithContributions returns a session and its items. Each item has contributions of the given sizes in bytes,
 // made in turn on one item after another.
 func recordWithContributions(sizesByItem ...[]int) *sessionRecord {
-	meeting := &aggregate.Aggregate{Key: aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"}, Session: &session.State{}}
+	meeting := &aggregate.Aggregate{Kind: aggregate.Session, ID: "csm:s1", Session: &session.State{}}
 	record := &sessionRecord{meeting: meeting, group: &aggregate.Aggregate{}}
 	for i, sizes := range sizesByItem {
 		topic := &aggregate.Aggregate{
-			Key: aggregate.Key{Kind: aggregate.Item, ID: fmt.Sprint("csm:i", i+1)}, Item: &item.State{},
+			Kind: aggregate.Item, ID: fmt.Sprint("csm:i", i+1), Item: &item.State{},
 		}
 		for n, size := range sizes {
 			topic.Item.Contributions = append(topic.Item.Contributions, item.Contribution{
@@ -87,7 +87,7 @@ func TestAgendaKeepsOpenDecisionsComplete(t *testing.T) {
 			Phase: decision.Closed, Item: "csm:i1", FirstSeq: uint64(i + 1), Electors: crowd, Charter: &eventv1.Charter{},
 		}
 		record.decisions = append(record.decisions, &aggregate.Aggregate{
-			Key: aggregate.Key{Kind: aggregate.Decision}, Decision: vote,
+			Kind: aggregate.Decision, Decision: vote,
 		})
 	}
 	record.decisions[0].Decision.Phase = decision.Open

@@ -43,11 +43,9 @@ func (t *speakingTime) addTurn(speaker string, seconds uint64) {
 // A person's constituency comes from the attendance list, or from the group's member list if they did not attend.
 func (r *sessionRecord) measureSpeaking() *speakingTime {
 	speaking := &speakingTime{
-		Spoken: item.Spoken{
-			Perspective: map[string]string{},
-			Seconds:     map[string]uint64{},
-			Heard:       map[string]item.Heard{},
-		},
+		Perspective:   map[string]string{},
+		Seconds:       map[string]uint64{},
+		Heard:         map[string]item.Heard{},
 		turnsByPerson: map[string]uint32{}, turnsByConstituency: map[string]uint32{},
 	}
 

@@ -39,7 +39,7 @@ func TestOpenTasksAppearAtTheNextMeeting(t *testing.T) {
 		{"csm:s2", session.Open, []uint32{2, 3}}, {"csm:s2", session.Closed, []uint32{3}},
 	} {
 		meeting := &aggregate.Aggregate{
-			Key: aggregate.Key{Kind: aggregate.Session, ID: c.session}, Session: &session.State{Phase: c.phase},
+			Kind: aggregate.Session, ID: c.session, Session: &session.State{Phase: c.phase},
 		}
 		var got []uint32
 		for _, task := range meetingTasks(meeting, group, time.Now()) {

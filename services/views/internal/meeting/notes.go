@@ -37,7 +37,7 @@ func getNotebook(ctx context.Context, ws *store.Workspace, req *apiv1.GetNoteboo
 		return nil, err
 	}
 
-	own := &aggregate.Aggregate{Key: aggregate.Key{Kind: aggregate.Session, ID: req.Session}, Session: meeting}
+	own := &aggregate.Aggregate{Kind: aggregate.Session, ID: req.Session, Session: meeting}
 	texts, err := textsOfSessions(ctx, ws, group, []*aggregate.Aggregate{own})
 	if err != nil {
 		return nil, err

@@ -125,7 +125,7 @@ func (r *record) readOutside(sealed *eventv1.Sealed) string {
 // hasMoreWords reports whether after has a word that does not stand in before, in that order.
 func hasMoreWords(after, before string) bool {
 	rest := strings.Fields(before)
-	for _, word := range strings.Fields(strings.ReplaceAll(after, markedtext.Ellipsis, "")) {
+	for word := range strings.FieldsSeq(strings.ReplaceAll(after, markedtext.Ellipsis, "")) {
 		i := slices.Index(rest, word)
 		if i < 0 {
 			return true

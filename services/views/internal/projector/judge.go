@@ -277,8 +277,8 @@ func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts r
 	vote, listing := d.agg.Decision, d.listing
 	initiativeID, sessionID, localID := decision.Split(d.agg.ID)
 	newRoles := decisionGroupRoles{
-		decisionAttributes: decisionAttributes{initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt)},
-		roleByGroup:        groupRoles(d.roles),
+		initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt),
+		roleByGroup: groupRoles(d.roles),
 	}
 	if d.meeting.Session != nil {
 		newRoles.sessionKind = int32(d.meeting.Session.Kind)

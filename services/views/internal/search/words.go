@@ -140,13 +140,14 @@ func compounds(text string, words []word, index int) (joined []string) {
 		return w.text
 	}
 
-	compound := written(words[index])
+	var compound strings.Builder
+	compound.WriteString(written(words[index]))
 	for i := index + 1; i < min(len(words), index+maxCompoundWords); i++ {
 		if !mayBeOneWord(words[i-1], text[words[i-1].end:words[i].start], words[i]) {
 			break
 		}
-		compound += written(words[i])
-		joined = append(joined, compound)
+		compound.WriteString(written(words[i]))
+		joined = append(joined, compound.String())
 	}
 
 	return joined

@@ -2,6 +2,7 @@ package viewstest
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,7 +45,8 @@ func (s *Server) Import(text string) {
 //   - X: the decision is deferred
 //   - R: like D, but reversed on 20 March
 func Minutes(workspace, region, sessionKind, decisions string) string {
-	text := fmt.Sprintf(`format: tavolo-minutes/1
+	var text strings.Builder
+	fmt.Fprintf(&text, `format: tavolo-minutes/1
 department: {id: %s, region: %s}
 initiative: {id: csm, scope: strategic_planning, stage: design}
 session: {id: s1, kind: %s, opened_at: 2026-03-05T16:00:00Z, closed_at: 2026-03-05T18:00:00Z}
@@ -66,14 +68,14 @@ items:
 	}
 
 	for i, letter := range decisions {
-		text += fmt.Sprintf(`  - id: i%[1]d
+		fmt.Fprintf(&text, `  - id: i%[1]d
     decision: {id: d%[1]d, charter: {rule: %[2]s}, acts: [%[3]s], electorate: [
       {participant: u1, standing: %[4]s}, {participant: u2, standing: %[4]s},
       {participant: p1, standing: %[5]s}, {participant: p2, standing: %[5]s}]}
 `, i, yamlByLetter[letter].rule, yamlByLetter[letter].acts, yamlByLetter[letter].users, votesInFavour)
 	}
 
-	return text
+	return text.String()
 }
 
 // Departments returns a test server with four departments of one session each. Each letter adds one decision: D

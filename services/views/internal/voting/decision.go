@@ -252,7 +252,7 @@ func (d ViewInput) quorumViews() (views []*apiv1.QuorumNowView) {
 	for _, quorum := range d.Decision.QuorumsNow() {
 		view := &apiv1.QuorumNowView{Constituency: quorum.Constituency, Needed: clampToUint32(quorum.Needed)}
 		if d.Decision.Phase == decision.Open && (quorum.Constituency == "" || !d.Decision.CountsHiddenSides()) {
-			view.Present = proto.Uint32(uint32(quorum.Present))
+			view.Present = new(uint32(quorum.Present))
 		}
 		views = append(views, view)
 	}

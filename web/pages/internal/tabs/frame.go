@@ -94,7 +94,7 @@ func (s *Selection) Page(tab string, template doc.Template, content any, own ...
 		page.Report = s.ReportOn(s.latestFullYear())
 	}
 	for _, t := range all {
-		link := tabLink{TabLink: doc.TabLink{Link: s.tabLink(t), Current: t == tab}}
+		link := tabLink{Link: s.tabLink(t), Current: t == tab}
 		if key := tabKeys[t].short; key != "" {
 			link.Short = s.Say(key)
 		}
