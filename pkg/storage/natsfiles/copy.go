@@ -127,14 +127,15 @@ func CopyLog(folder string, put func(path string, content []byte) error) (lastSe
 		}
 
 		var lastComplete record // stands alone, or ends a batch
-		readSeq, intactBytes, rest := readRecords(blockChecksumKey(name, number), data, lastReadSeq, func(r record) {
+		checksumKey := blockChecksumKey(name, number)
+		readSeq, intactBytes, rest := readRecords(checksumKey, data, lastReadSeq, func(r record) {
 			if !r.inOpenBatch() {
 				lastComplete = r
 			}
 		})
 		lastReadSeq = readSeq
-		// Only the last file may end in a partial write.
-		if isLastBlock := i == len(blocks)-1; rest == corrupt || rest == torn && !isLastBlock {
+		isLastBlock := i == len(blocks)-1
+		if isLoss(rest, isLastBlock, checksumKey, data[intactBytes:], readSeq) {
 			return 0, damagedLogError(name, path)
 		}
 

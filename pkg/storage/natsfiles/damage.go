@@ -10,6 +10,15 @@ import (
 // or batch before it writes the next. So if an intact message follows a damaged one, the damaged message had been
 // acknowledged.
 
+// isLoss reports whether the rest of a block, after its intact records, had acknowledged messages. An unacknowledged
+// write at the very end of the log is normal, after a crash or while the server writes. Anything else is corruption.
+func isLoss(state condition, isLastBlock bool, checksumKey string, rest []byte, lastSeq uint64) bool {
+	if state == intact {
+		return false
+	}
+	return state == corrupt || !isLastBlock || damageWasAcknowledged(checksumKey, rest, lastSeq)
+}
+
 // damageWasAcknowledged reports whether a damaged message is real data loss, and not just a write that a crash
 // interrupted. It searches data, which starts at the damaged message, for an intact message from a later write. The
 // server starts a later write only after it has acknowledged the previous one. lastSeq is the sequence before the

@@ -119,8 +119,8 @@ func TestFlippedBit_NoReaderPassesItOn(t *testing.T) {
 			switch name {
 			case "Tail":
 				want = flip.complete
-			case "CopyLogs": // a backup finds a shortened log by its checkpoints
-				want, wantsDamage = flip.complete, flip.isInHeadersLength
+			case "CopyLogs":
+				want = flip.complete
 				if wantsDamage {
 					want = ""
 				}

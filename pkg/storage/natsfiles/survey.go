@@ -1,5 +1,5 @@
-// Package natsfiles checks, copies and repairs the files of JetStream without a server. Package bus locks and repairs a
-// store with it before the embedded server opens it.
+// Package natsfiles checks, copies and repairs the files of JetStream without a server. Package natsserver locks and
+// repairs a store with it before the embedded server opens it.
 package natsfiles
 
 import (
@@ -248,8 +248,7 @@ func (stream *Stored) checkMessages(onMessage Each, buffer *[]byte) error {
 		if rest != intact {
 			stream.firstDamaged, stream.intactBytes = i, int64(intactBytes)
 			isLastBlock := i == len(stream.blockNumbers)-1
-			// An unacknowledged write at the very end of the log is normal after a crash. Anything else is corruption.
-			if rest == corrupt || !isLastBlock || damageWasAcknowledged(checksumKey, data[intactBytes:], lastSeq) {
+			if isLoss(rest, isLastBlock, checksumKey, data[intactBytes:], lastSeq) {
 				stream.Fault = stream.blockPath(i)
 			}
 			return nil
