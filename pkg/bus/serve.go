@@ -34,6 +34,9 @@ const (
 	maxPendingMessages = 4096
 	// maxPendingBytes is the maximum total size of the requests that wait at an endpoint.
 	maxPendingBytes = 64 << 20
+	// lastResponsesTimeout limits how long a stop waits until the server has the last responses. The services stop one
+	// after another, and must all end within the minute that systemd allows, also if the server does not respond.
+	lastResponsesTimeout = 2 * time.Second
 )
 
 // Handler handles one request. ctx ends at the caller's timeout, and for a query also when the caller has gone. It
@@ -249,7 +252,11 @@ func (s *dispatcher) stop() {
 
 	s.requests.Drain()
 	s.cancelSubscription.Stop()
-	_ = s.nc.Flush() // waits until the server has the last responses; fails only on a closed connection
+	failedwrites.AwaitRetests(s.nc)
+
+	if s.nc.IsConnected() {
+		_ = s.nc.FlushTimeout(lastResponsesTimeout) // a caller whose response is lost repeats its request
+	}
 }
 
 // isInbox reports whether a reply subject is the inbox of a known service, that is _INBOX_<service>.<id>. It also

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gorilla/websocket"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
@@ -116,8 +117,10 @@ func (n *labelledNode) stopAndExpectNothingLeft(t *testing.T) {
 	if len(openFiles) > 0 {
 		t.Errorf("%s: these files are still open: %v", services, openFiles)
 	}
-	if journals, _ := filepath.Glob(filepath.Join(n.options.Dir, "*", "*.db-*")); len(journals) > 0 {
-		t.Errorf("%s: SQLite has not removed %v", services, journals)
+	for _, pattern := range []string{"*.db-*", "*/*.db-*"} {
+		if journals, _ := filepath.Glob(filepath.Join(n.options.Dir, pattern)); len(journals) > 0 {
+			t.Errorf("%s: SQLite has not removed %v", services, journals)
+		}
 	}
 	for _, stack := range stacks {
 		if waitingGoroutine.MatchString(stack) {
@@ -166,7 +169,14 @@ func openFilesBelow(t *testing.T, dir string) (paths []string) {
 // awaitTraffic returns once each kind of request has succeeded again.
 func sendImpatientRequests(t *testing.T, gateway *labelledNode) (awaitTraffic func()) {
 	t.Helper()
-	requests := requestsForEveryService(t, gateway)
+	size := bench.MeetingSize{People: MinSecretVoters, Items: 1}
+	meeting, err := bench.OpenMeeting(t.Context(), benchhost.Node{Node: gateway.Node}, 0, size)
+	if err != nil {
+		t.Fatal(err)
+	}
+	watchMeeting(t, gateway, meeting)
+
+	requests := requestsForEveryService(t, meeting)
 	client, base := OperatorClient(t, gateway.options.Dir), "http://"+gateway.Gateway.Addr()
 
 	var senders sync.WaitGroup
@@ -206,14 +216,37 @@ func sendImpatientRequests(t *testing.T, gateway *labelledNode) (awaitTraffic fu
 	}
 }
 
-func requestsForEveryService(t *testing.T, gateway *labelledNode) []proto.Message {
+// watchMeeting follows a meeting over a WebSocket, whose connection the HTTP server does not track.
+func watchMeeting(t *testing.T, gateway *labelledNode, meeting *bench.Meeting) {
 	t.Helper()
-	size := bench.MeetingSize{People: MinSecretVoters, Items: 1}
-	meeting, err := bench.OpenMeeting(t.Context(), benchhost.Node{Node: gateway.Node}, 0, size)
+	header := http.Header{"Authorization": {"Bearer " + MustReadToken(t, gateway.options.Dir)}}
+	conn, response, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+gateway.Gateway.Addr()+"/v1/live", header)
 	if err != nil {
 		t.Fatal(err)
 	}
+	_ = response.Body.Close()
 
+	topic := map[string]string{"workspace": meeting.Workspace, "topic": "session:" + meeting.Session}
+	if err := conn.WriteJSON(map[string]any{"subscribe": topic}); err != nil {
+		t.Fatal(err)
+	}
+
+	var reader sync.WaitGroup
+	reader.Go(func() {
+		for {
+			if _, _, err := conn.ReadMessage(); err != nil {
+				return
+			}
+		}
+	})
+	t.Cleanup(func() {
+		_ = conn.Close()
+		reader.Wait()
+	})
+}
+
+func requestsForEveryService(t *testing.T, meeting *bench.Meeting) []proto.Message {
+	t.Helper()
 	workspace := meeting.Workspace
 	openVote := func(id string, isSecret bool) string {
 		decision, charter := meeting.Session+":"+id, bench.SimpleMajority()

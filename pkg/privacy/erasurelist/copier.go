@@ -46,19 +46,22 @@ func (f *follower) catchUp(path string, lines []string) error {
 // copier writes one copy in the background, so that its disk can block no erasure.
 type copier struct {
 	requests chan chan struct{}
-	stop     context.CancelFunc
+	cancel   context.CancelFunc
+	stopped  chan struct{}
 	isStuck  atomic.Bool
 }
 
 // path returns "" while the copy has no place.
 func startCopier(list *List, path func() string, logger *slog.Logger) *copier {
-	ctx, stop := context.WithCancel(context.Background())
-	c := &copier{requests: make(chan chan struct{}), stop: stop}
+	ctx, cancel := context.WithCancel(context.Background())
+	c := &copier{requests: make(chan chan struct{}), cancel: cancel, stopped: make(chan struct{})}
 	go c.run(ctx, list, path, logger)
 	return c
 }
 
 func (c *copier) run(ctx context.Context, list *List, path func() string, logger *slog.Logger) {
+	defer close(c.stopped)
+
 	ticker := time.NewTicker(catchUpInterval)
 	defer ticker.Stop()
 
@@ -105,5 +108,18 @@ func (c *copier) await() {
 	case <-done:
 	case <-timeout:
 		c.isStuck.Store(true)
+	}
+}
+
+// stop waits for a running attempt, unless the disk does not respond.
+func (c *copier) stop() {
+	c.cancel()
+	if c.isStuck.Load() {
+		return
+	}
+
+	select {
+	case <-c.stopped:
+	case <-time.After(copyTimeout):
 	}
 }

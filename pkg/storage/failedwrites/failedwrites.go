@@ -6,6 +6,7 @@ package failedwrites
 
 import (
 	"context"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -45,7 +46,8 @@ type Retest func(context.Context) error
 type service struct {
 	name     string
 	paths    []string
-	failures map[string]*failure // by database, folder or stream
+	failures map[string]*failure                  // by database, folder or stream
+	retests  map[chan struct{}]context.CancelFunc // the running ones, by the channel that their end closes
 }
 
 type failure struct {
@@ -64,7 +66,7 @@ var (
 // Watch begins to remember the failures of a service, which owns the given files and folders. conn is the connection on
 // which it answers, and tells it from a service of the same name in this process.
 func Watch(conn any, name string, paths ...string) (stop func()) {
-	watched := &service{name: name, failures: map[string]*failure{}}
+	watched := &service{name: name, failures: map[string]*failure{}, retests: map[chan struct{}]context.CancelFunc{}}
 	for _, path := range paths {
 		watched.paths = append(watched.paths, absolute(path))
 	}
@@ -164,7 +166,9 @@ func (s *service) startRetests() (running []chan struct{}) {
 	for key, failed := range s.failures {
 		if failed.testing == nil && time.Since(failed.testedAt) >= retestInterval {
 			failed.testing = make(chan struct{})
-			go s.retest(key, failed)
+			ctx, cancel := context.WithTimeout(context.Background(), retestTimeout)
+			s.retests[failed.testing] = cancel
+			go s.retest(ctx, key, failed)
 		}
 		if failed.testing != nil {
 			running = append(running, failed.testing)
@@ -173,9 +177,26 @@ func (s *service) startRetests() (running []chan struct{}) {
 	return running
 }
 
-func (s *service) retest(key string, failed *failure) {
-	ctx, cancel := context.WithTimeout(context.Background(), retestTimeout)
-	defer cancel()
+// AwaitRetests cancels the retests of the service on conn, and waits for them unless a disk hangs. It must follow the
+// last Check.
+func AwaitRetests(conn any) {
+	var running map[chan struct{}]context.CancelFunc
+	mu.Lock()
+	if watched := services[conn]; watched != nil {
+		running = maps.Clone(watched.retests)
+	}
+	mu.Unlock()
+
+	for done, cancel := range running {
+		cancel()
+		select {
+		case <-done:
+		case <-time.After(retestPatience):
+		}
+	}
+}
+
+func (s *service) retest(ctx context.Context, key string, failed *failure) {
 	err := failed.retest(ctx)
 
 	mu.Lock()
@@ -184,6 +205,9 @@ func (s *service) retest(key string, failed *failure) {
 	if hasFailedAgain := s.failures[key] != failed; err == nil && !hasFailedAgain {
 		delete(s.failures, key)
 	}
+	cancel := s.retests[failed.testing]
+	cancel()
+	delete(s.retests, failed.testing)
 	close(failed.testing)
 	failed.testing, failed.testedAt = nil, time.Now()
 }
