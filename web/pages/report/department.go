@@ -15,7 +15,13 @@ import (
 
 // This file loads the report of a department or a group. Every report is for outsiders, whoever prints it.
 
+// dropEarlierFigures lets a page open from a printed citation of version 1. Unlike a file, it says that it is recomputed.
+func dropEarlierFigures(r *site.Request) {
+	r.URL.RawQuery = files.WithoutParameters(r.Request, "figures").URL.RawQuery
+}
+
 func showDepartmentReport(r *site.Request) error {
+	dropEarlierFigures(r)
 	input, err := loadDepartmentReport(r)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 )
 
 func showTerritoryReport(r *site.Request) error {
+	dropEarlierFigures(r)
 	input, err := loadTerritoryReport(r)
 	if err != nil {
 		return err
