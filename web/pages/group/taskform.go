@@ -83,9 +83,13 @@ func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 	}
 
 	initial := url.Values{"text": {task.Text}, "who": people, "when": {task.Due}}
-	input := s.formValues(actionSaveTask,
-		forms.Submission{Subject: strings.Join(people, " "), Time: task.Due, Initial: initial.Encode()})
-	form := s.Form(s.Locale, actionSaveTask, input.Subject, noQuote, task.Text)
+	current := forms.Submission{Text: task.Text, Subject: strings.Join(people, " "), Time: task.Due, Initial: initial.Encode()}
+	input := s.formValues(actionSaveTask, current)
+	if input.Initial == "" { // its other fields could undo what others have changed since
+		current.Text = input.Text
+		input = current
+	}
+	form := s.Form(s.Locale, actionSaveTask, input.Subject, noQuote, current.Text)
 
 	if s.Facilitates && len(members) > 0 {
 		names, chosen := doc.NewGroupPeople(s.Locale, doc.MembersAndGuests(group)), strings.Fields(input.Subject)
@@ -103,7 +107,7 @@ func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 
 	due := forms.Field{Label: s.Say("page/task-when"), Hint: s.Say("page/task-when-hint"), Value: input.Time}
 	form.Details = append(form.Details,
-		forms.ExtraField{Name: "when", Type: "date", Field: due}, forms.InitialField(cmp.Or(input.Initial, initial.Encode())))
+		forms.ExtraField{Name: "when", Type: "date", Field: due}, forms.InitialField(input.Initial))
 
 	return form
 }

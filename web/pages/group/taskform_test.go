@@ -48,16 +48,17 @@ func TestTaskFormWithoutInitialValuesIsShownAgain(t *testing.T) {
 
 	page := pageState{Locale: "it", Facilitates: true, NewCommandID: func() string { return "" }}
 	task := &apiv1.TaskView{Number: 1, Text: "Prezzi", Due: "2027-03-04"}
-	submitted := forms.Submission{Act: actionSaveTask, Text: "Prezzi"}
+	submitted := forms.Submission{Act: actionSaveTask, Text: "Prezzi e orari"}
 	if got := page.taskCommand(task, submitted); got != nil {
 		t.Errorf("command = %v, want none", got)
 	}
 
 	page.Problem, page.RejectedInput = page.Say("page/stale"), submitted
 	fields := page.taskForm(&apiv1.InitiativeView{}, task).Details
+	submitted.Time = fields[len(fields)-2].Value
 	submitted.Initial = fields[len(fields)-1].Value
 
-	want := &commandv1.ChangeTask{Number: 1, Due: new("")}
+	want := &commandv1.ChangeTask{Number: 1, Text: rpc.ClearText("Prezzi e orari")}
 	if got := page.taskCommand(task, submitted); !proto.Equal(got, want) {
 		t.Errorf("command of the second form = %v, want %v", got, want)
 	}
