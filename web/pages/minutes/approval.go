@@ -141,8 +141,10 @@ func loadApprovalFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, 
 			return nil
 		},
 		Next: sessionPath(workspace, view.GetSession()) + "/minutes",
-		// The earlier minutes say whether their approval counts.
-		NextByAct: map[string]string{actionAdoptMinutes: sessionPath(workspace, view.GetPreviousMinutes()) + "/minutes"},
+		// The earlier minutes say whether their approval counts. On a phone that stands below their text.
+		NextByAct: map[string]string{
+			actionAdoptMinutes: sessionPath(workspace, view.GetPreviousMinutes()) + "/minutes#state",
+		},
 	}, err
 }
 
