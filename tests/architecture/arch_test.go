@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -21,12 +22,16 @@ type pkg struct {
 	Name       string
 }
 
+var listPackages = sync.OnceValues(func() ([]byte, error) {
+	cmd := exec.Command("go", "list", "-json=ImportPath,Imports,Deps,Doc,Name", "tavolo/...")
+	cmd.Dir = root
+	return cmd.Output()
+})
+
 func packages(t *testing.T) []pkg {
 	t.Helper()
 
-	cmd := exec.Command("go", "list", "-json=ImportPath,Imports,Deps,Doc,Name", "tavolo/...")
-	cmd.Dir = "../.."
-	out, err := cmd.Output()
+	out, err := listPackages()
 	if err != nil {
 		t.Fatal(err)
 	}

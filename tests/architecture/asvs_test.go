@@ -183,7 +183,9 @@ func TestProgramUsesNoWeakCryptography(t *testing.T) {
 		for _, weak := range weakCryptography {
 			// RFC 9474 is defined for RSA only. The service uses it with PSS and 3,072 bits, and never to encrypt.
 			blindSignatures := weak == "crypto/rsa" && p.ImportPath == "tavolo/services/ballots"
-			if slices.Contains(p.Imports, weak) && !blindSignatures {
+			// Stored pseudonyms are UUIDs of version 5, which is defined for SHA-1 only.
+			derivedIDs := weak == "crypto/sha1" && p.ImportPath == "tavolo/pkg/text/uuids"
+			if slices.Contains(p.Imports, weak) && !blindSignatures && !derivedIDs {
 				t.Errorf("%s imports %s", p.ImportPath, weak)
 			}
 		}

@@ -59,9 +59,6 @@ func TestTextsUseTheWordsOfTheGlossary(t *testing.T) {
 		}
 
 		for _, book := range append(slices.Collect(maps.Keys(books)), "codes", "web") {
-			if book == "export" { // it keeps its released words
-				continue
-			}
 			for key, text := range readBook(t, book, lang) {
 				for _, form := range text.forms() {
 					if word := replaced.FindString(notProse.ReplaceAllString(form, "")); word != "" {

@@ -2757,8 +2757,7 @@ type ActRecorded struct {
 	// files cannot change it, its reason. 0: it is new. RecordAct does not set it.
 	FirstRecorded uint64 `protobuf:"varint,805,opt,name=first_recorded,json=firstRecorded,proto3" json:"first_recorded,omitempty"`
 	// When the step was written, which can be later than its own day. Of such a step and those before it, the latest
-	// stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only with a day, and
-	// in imports.
+	// stands. Unset: the act is no step, or it comes from tasks, from a minutes file or from an earlier version.
 	WrittenAt *timestamppb.Timestamp `protobuf:"bytes,1001,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
 	// The body to which the request was passed on, or that stopped or reversed the outcome. RecordAct does not set it.
 	Ratifier *Sealed `protobuf:"bytes,1002,opt,name=ratifier,proto3" json:"ratifier,omitempty"`

@@ -798,8 +798,7 @@ export declare type ActRecordedJson = {
 
   /**
    * When the step was written, which can be later than its own day. Of such a step and those before it, the latest
-   * stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only with a day, and
-   * in imports.
+   * stands. Unset: the act is no step, or it comes from tasks, from a minutes file or from an earlier version.
    *
    * @generated from field: google.protobuf.Timestamp written_at = 1001;
    */
