@@ -166,7 +166,7 @@ func openFilesBelow(t *testing.T, dir string) (paths []string) {
 }
 
 // sendImpatientRequests keeps all services busy until the test ends, and gives up most requests after a moment.
-// awaitTraffic returns once each kind of request has succeeded again.
+// awaitTraffic returns once the services have responded to each kind of request again.
 func sendImpatientRequests(t *testing.T, gateway *labelledNode) (awaitTraffic func()) {
 	t.Helper()
 	size := bench.MeetingSize{People: MinSecretVoters, Items: 1}
@@ -176,19 +176,20 @@ func sendImpatientRequests(t *testing.T, gateway *labelledNode) (awaitTraffic fu
 	}
 	watchMeeting(t, gateway, meeting)
 
-	requests := requestsForEveryService(t, meeting)
-	client, base := OperatorClient(t, gateway.options.Dir), "http://"+gateway.Gateway.Addr()
+	base := "http://" + gateway.Gateway.Addr()
+	requests := requestsForEveryService(t, OperatorClient(t, gateway.options.Dir), base, meeting)
 
 	var senders sync.WaitGroup
 	t.Cleanup(senders.Wait)
 
-	successes := make([]atomic.Int64, len(requests))
-	for i, request := range requests {
-		body, err := protojson.Marshal(request)
-		if err != nil {
-			t.Fatal(err)
+	for _, request := range requests {
+		if response, refusal, err := request.send(t.Context(), base); err != nil || response.StatusCode != http.StatusOK {
+			t.Fatalf("%T = %s, %v; want success", request.message, refusal, err)
 		}
+	}
 
+	responses := make([]atomic.Int64, len(requests))
+	for i, request := range requests {
 		random := rand.New(rand.NewPCG(1, uint64(i)))
 		senders.Go(func() {
 			for attempt := 1; t.Context().Err() == nil; attempt++ {
@@ -198,10 +199,11 @@ func sendImpatientRequests(t *testing.T, gateway *labelledNode) (awaitTraffic fu
 				}
 
 				ctx, cancel := context.WithTimeout(t.Context(), patience)
-				response, _, err := Send(ctx, client, http.MethodPost, base+Procedure(request), string(body))
+				response, _, err := request.send(ctx, base)
 				cancel()
-				if err == nil && response.StatusCode == http.StatusOK {
-					successes[i].Add(1)
+				// A refusal counts, because a ballot may change only so often.
+				if err == nil && response.StatusCode < http.StatusInternalServerError {
+					responses[i].Add(1)
 				}
 				time.Sleep(time.Millisecond) // spares the processors while a service is down
 			}
@@ -210,8 +212,8 @@ func sendImpatientRequests(t *testing.T, gateway *labelledNode) (awaitTraffic fu
 
 	return func() {
 		for i, request := range requests {
-			before := successes[i].Load()
-			Until(t, Procedure(request)+" succeeds", func() bool { return successes[i].Load() > before })
+			before := responses[i].Load()
+			Until(t, Procedure(request.message)+" gets a response", func() bool { return responses[i].Load() > before })
 		}
 	}
 }
@@ -245,37 +247,71 @@ func watchMeeting(t *testing.T, gateway *labelledNode, meeting *bench.Meeting) {
 	})
 }
 
-func requestsForEveryService(t *testing.T, meeting *bench.Meeting) []proto.Message {
+type clientRequest struct {
+	client  *http.Client
+	message proto.Message
+}
+
+func (r clientRequest) send(ctx context.Context, base string) (*http.Response, []byte, error) {
+	body, err := protojson.Marshal(r.message)
+	if err != nil {
+		return nil, nil, err
+	}
+	return Send(ctx, r.client, http.MethodPost, base+Procedure(r.message), string(body), "Origin", base)
+}
+
+// seatNewVoter adds a person with her own phone to a meeting, because no one else can cast her secret ballot.
+func seatNewVoter(t *testing.T, operator *http.Client, base string, meeting *bench.Meeting) (phone *http.Client, voter string) {
 	t.Helper()
+	initiative, _, _ := strings.Cut(meeting.Session, ":")
+	invitation, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
+	MustCall(t, operator, base, &apiv1.InviteRequest{
+		Workspace: meeting.Workspace, Initiative: initiative, Grant: apiv1.Grant_GRANT_TAKE_PART,
+	}, invitation)
+
+	phone = NewPhone()
+	MustCall(t, phone, base, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Ada", Constituency: "user", Id: NewID()}, me)
+	voter = me.Memberships[0].Participant
+
+	meeting.People = append(meeting.People, voter)
+	MustCall(t, operator, base, &commandv1.SeatParticipants{
+		Workspace: meeting.Workspace, Session: meeting.Session, Seats: []*eventv1.ParticipantSeated{{Participant: voter}},
+	}, &commandv1.Receipt{})
+	return phone, voter
+}
+
+func requestsForEveryService(t *testing.T, operator *http.Client, base string, meeting *bench.Meeting) []clientRequest {
+	t.Helper()
+	phone, voter := seatNewVoter(t, operator, base, meeting)
+
 	workspace := meeting.Workspace
 	openVote := func(id string, isSecret bool) string {
 		decision, charter := meeting.Session+":"+id, bench.SimpleMajority()
 		charter.Boxed = isSecret
 		_, err := meeting.Record(t.Context(),
 			&commandv1.PoseDecision{Workspace: workspace, Decision: decision, Item: meeting.Item, Question: ClearText("Si apre?")},
-			&commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: charter},
-			&commandv1.OpenVoting{Workspace: workspace, Decision: decision, Electors: meeting.Electors()})
+			&commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: charter})
 		if err != nil {
 			t.Fatal(err)
 		}
+
+		opening := &commandv1.OpenVoting{Workspace: workspace, Decision: decision, Electors: meeting.Electors()}
+		MustCall(t, operator, base, opening, &commandv1.Receipt{})
 		return decision
 	}
 	open, secret := openVote("aperto", false), openVote("segreto", true)
 
-	requests := []proto.Message{
-		&apiv1.GetSessionRequest{Workspace: workspace, Session: meeting.Session},
-		&apiv1.ListGrantsRequest{Workspace: workspace},
-		&apiv1.ListSubscriptionsRequest{},
+	requests := []clientRequest{
+		{phone, &apiv1.GetSessionRequest{Workspace: workspace, Session: meeting.Session}},
+		{operator, &apiv1.ListGrantsRequest{Workspace: workspace}},
+		{operator, &apiv1.ListSubscriptionsRequest{}},
 	}
-	for _, voter := range meeting.People[:2] {
-		for _, choice := range []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST} {
-			requests = append(requests,
-				&commandv1.CastSecretBallot{Workspace: workspace, Decision: secret, Participant: voter, Choice: choice},
-				&commandv1.CastBallots{
-					Workspace: workspace, Decision: open,
-					Ballots: []*eventv1.BallotCast{{Participant: voter, Choice: choice}},
-				})
+	for _, choice := range []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST} {
+		secretBallot := &commandv1.CastSecretBallot{Workspace: workspace, Decision: secret, Participant: voter, Choice: choice}
+		openBallot := &commandv1.CastBallots{
+			Workspace: workspace, Decision: open, Ballots: []*eventv1.BallotCast{{Participant: voter, Choice: choice}},
 		}
+		requests = append(requests, clientRequest{phone, secretBallot}, clientRequest{phone, openBallot})
 	}
 	return requests
 }
