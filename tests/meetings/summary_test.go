@@ -64,7 +64,7 @@ var summaryEndings = [][]string{
 	{"reversed", "reversed", "differ"},
 	{"done", "done", "late", "do"},
 	{"not_done", "not_done", "decline"},
-	{"in_progress", "in_progress", "late", "explain"},
+	{"in_progress", "in_progress", "plan", "explain"},
 	{"no_decision", "no_decision", "defer"},
 	{"struck", "struck", "strike"},
 	{"done", "done", "agreed", "late", "do"},
@@ -184,12 +184,14 @@ func (l *decisionLife) correct() {
 
 func (l *decisionLife) followUp(step string) {
 	soon := testclock.Now().Add(3 * time.Second).Format(time.RFC3339Nano)
+	nextMonth := testclock.Now().AddDate(0, 1, 0).Format(time.RFC3339Nano)
 	acts := map[string]*eventv1.ActRecorded{
 		"soon":    {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: soon},
 		"confirm": {Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: true},
 		"differ":  {Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT},
 		"replace": {Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true},
 		"late":    {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: testclock.Now().Format(time.RFC3339Nano)},
+		"plan":    {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: nextMonth},
 		"explain": {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED},
 		"do":      {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED},
 		"decline": {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED},

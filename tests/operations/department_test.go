@@ -358,7 +358,7 @@ func TestRestoreDepartment_ExcusesNoOtherLoss(t *testing.T) {
 	flipRecordBit(t, data, otherDepartment)
 	only.expect(0, "It lacks", o.departmentRestore(DSM)...)
 	only.expect(terminal.ExitRefused, "folder/restore-needs-start", "replay")
-	only.expect(terminal.ExitRefused, "folder/log-damaged", o.nightlyJob()...)
+	only.expect(terminal.ExitRefused, "backup/record-incomplete", o.nightlyJob()...)
 	only.front.start().await("--department " + otherDepartment).stop()
 
 	flipRecordBit(t, data, otherDepartment)

@@ -261,6 +261,7 @@ func (r *namingRecord) decide() {
 			Decision: vote, Ballots: []*eventv1.BallotCast{{Participant: people[0], Choice: eventv1.Choice_CHOICE_FOR}},
 		},
 		&commandv1.CloseVoting{Decision: vote},
+		&commandv1.RecordAct{Decision: vote, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: true}},
 		&commandv1.RecordAct{Decision: vote, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, By: ada}},
 
 		&commandv1.PoseDecision{Decision: election, Item: item},
