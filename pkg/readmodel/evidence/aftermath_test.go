@@ -19,7 +19,7 @@ func TestFiguresKeepToTheirPeriod(t *testing.T) {
 	for _, day := range days {
 		facts.items = append(facts.items, itemFacts{proposer: "u1", proposedAt: day})
 		facts.advice = append(facts.advice, adviceFacts{
-			Advice: Advice{Item: day.String(), At: day}, authorIsUser: perUserDefinition[bool]{true, true},
+			Item: day.String(), At: day, authorIsUser: perUserDefinition[bool]{true, true},
 		})
 		facts.otherFindings = append(facts.otherFindings, Finding{Code: UnloggedDecision, At: day})
 	}

@@ -26,7 +26,7 @@ func fullPart() Part {
 		item: &itemFacts{id: "i", proposer: "p1", proposedAt: at, admissionRefused: true},
 		discussion: &discussion{
 			item: "i", session: "n:s", hasSpokenWords: true,
-			advice: []adviceFacts{{Advice: Advice{Number: 1, By: "p1", At: at, Seq: 5}, answered: true}},
+			advice: []adviceFacts{{Number: 1, By: "p1", At: at, Seq: 5, answered: true}},
 		},
 		initiative: &initiativeFacts{
 			id: "n", members: []classifiedMember{{participant: "p1"}}, withSide: []string{"p1"}, findings: found,

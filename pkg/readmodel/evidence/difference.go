@@ -25,7 +25,7 @@ func newcombeDifference(first, second Share, firstInterval, secondInterval Inter
 	p1, p2 := first.fraction(), second.fraction()
 	marginBelow := math.Hypot(p1-firstInterval.Low, secondInterval.High-p2)
 	marginAbove := math.Hypot(firstInterval.High-p1, p2-secondInterval.Low)
-	return Difference{By: p1 - p2, Interval: Interval{Low: p1 - p2 - marginBelow, High: p1 - p2 + marginAbove}}, true
+	return Difference{By: p1 - p2, Low: p1 - p2 - marginBelow, High: p1 - p2 + marginAbove}, true
 }
 
 // CanBeChance reports whether the difference is statistically insignificant: its interval contains 0.

@@ -112,7 +112,7 @@ func liveMeeting(t *testing.T, settle func(liveItem)) *testWorkspace {
 
 	members := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}
 	seats := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
-	for _, id := range strings.Fields("u1 u2 u3 p1") {
+	for id := range strings.FieldsSeq("u1 u2 u3 p1") {
 		members.Enrolments = append(members.Enrolments, &commandv1.Enrolment{Participant: id, Constituency: constituency(id)})
 		seats.Seats = append(seats.Seats, &eventv1.ParticipantSeated{Participant: id})
 	}

@@ -314,10 +314,10 @@ func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
 			continue
 		}
 
-		advice := adviceFacts{Advice: Advice{
+		advice := adviceFacts{
 			Number: contribution.Number, By: contribution.By, At: contribution.At, Seq: contribution.Seq,
-		}}
-		advice.answered = isAnsweredInTime(a.Item, contribution)
+			answered: isAnsweredInTime(a.Item, contribution),
+		}
 		summary.advice = append(summary.advice, advice)
 	}
 

@@ -7,7 +7,6 @@ import (
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decider"
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
@@ -17,14 +16,14 @@ import (
 func TestAttendeeWithoutSideMayBeAUser(t *testing.T) {
 	t.Parallel()
 
-	staff := session.Seat{Participant: "p1", Capacity: decision.Capacity{Constituency: "professional"}}
+	staff := session.Seat{Participant: "p1", Constituency: "professional"}
 	for name, test := range map[string]struct {
 		other        session.Seat
 		isIncomplete bool
 		attended     string
 	}{
-		"a relative came":        {session.Seat{Capacity: decision.Capacity{Constituency: role.Family}}, false, "no"},
-		"a user came":            {session.Seat{Capacity: decision.Capacity{Constituency: role.User}}, false, "yes"},
+		"a relative came":        {session.Seat{Constituency: role.Family}, false, "no"},
+		"a user came":            {session.Seat{Constituency: role.User}, false, "yes"},
 		"a person without side":  {session.Seat{}, true, ""},
 		"the same, but was away": {session.Seat{Absent: true}, false, "no"},
 	} {
@@ -85,7 +84,7 @@ func TestOnlyAMembersSeatShowsThatSheJoined(t *testing.T) {
 func TestOneUnnamedUserMakesTheListIncomplete(t *testing.T) {
 	t.Parallel()
 
-	staff := session.Seat{Capacity: decision.Capacity{Constituency: "professional"}}
+	staff := session.Seat{Constituency: "professional"}
 	got := attendanceOf(&session.State{Seats: []session.Seat{staff}, Unnamed: map[string]uint32{role.User: 1}}, Strict)
 	if !got.Incomplete || got.Unnamed != 1 {
 		t.Errorf("attendance = %+v, want an incomplete list and one unnamed user", got)

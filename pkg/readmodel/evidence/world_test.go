@@ -188,7 +188,7 @@ func meeting(date, kind, people string, items ...string) string {
 	fmt.Fprintf(&b, "format: tavolo-minutes/1\ndepartment: {id: dsm, region: Umbria}\ninitiative: {id: csm, scope: strategic_planning, stage: design}\n")
 	fmt.Fprintf(&b, "session: {id: s%s, kind: %s, opened_at: %sT16:00:00Z, closed_at: %sT18:00:00Z}\nparticipants:\n", date, kind, date, date)
 
-	for _, id := range strings.Fields(people) {
+	for id := range strings.FieldsSeq(people) {
 		bareID := strings.TrimSuffix(id, "*")
 		fmt.Fprintf(&b, "  - {id: %s, constituency: %s, employed_by_department: %v}\n", bareID, constituency(bareID), bareID != id)
 	}
@@ -219,7 +219,7 @@ func vote(item, decision, charter, ballots, extra string) string {
 	}
 
 	fmt.Fprintf(&b, "decision:\n  id: %s\n  charter: {%s}\n  electorate:\n", decision, charter)
-	for _, entry := range strings.Fields(ballots) {
+	for entry := range strings.FieldsSeq(ballots) {
 		id, ballot, voted := strings.Cut(entry, ":")
 		switch {
 		case !voted:

@@ -123,9 +123,9 @@ func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSam
 	page := JudgingPage{
 		Kind: departmentName, Title: loc.Plain("page/coding"), Problem: problem,
 		Begin: &DrawSampleForm{DefaultSize: defaultSampleSize, MaxSize: maxSampleSize},
-	}
-	page.Blocks = []doc.Block{
-		loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours"),
+		Blocks: []doc.Block{
+			loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours"),
+		},
 	}
 
 	var lines []doc.Line
@@ -268,10 +268,12 @@ func (s DecisionSample) Agreement(raterA, raterB int) (evidence.Agreement, [][]i
 }
 
 func resultPage(loc doc.Locale, sample DecisionSample, departmentName string) JudgingPage {
-	page := JudgingPage{Kind: departmentName, Title: loc.Plain("page/coding-result")}
-	page.Actions = doc.Line{
-		loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
-		loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),
+	page := JudgingPage{
+		Kind: departmentName, Title: loc.Plain("page/coding-result"),
+		Actions: doc.Line{
+			loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
+			loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),
+		},
 	}
 	page.Add(loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, currentEvaluator, tavoloRater)...))
 

@@ -63,8 +63,10 @@ func answerCodesPage(
 	loc doc.Locale, workspace string, view *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
 	codes map[string]string,
 ) CodeSheetPage {
-	page := CodeSheetPage{Kind: loc.Say("page/ask-paper"), Title: view.Title}
-	page.Links = []doc.Link{{Text: loc.Say("page/ask-back-to"), Href: doc.QuestionnaireAddress(workspace, view.Id)}}
+	page := CodeSheetPage{
+		Kind: loc.Say("page/ask-paper"), Title: view.Title,
+		Links: []doc.Link{{Text: loc.Say("page/ask-back-to"), Href: doc.QuestionnaireAddress(workspace, view.Id)}},
+	}
 	people := doc.NewGroupPeople(loc, participants)
 
 	hasNewCodes := len(codes) > 0
