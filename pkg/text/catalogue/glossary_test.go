@@ -59,6 +59,9 @@ func TestTextsUseTheWordsOfTheGlossary(t *testing.T) {
 		}
 
 		for _, book := range append(slices.Collect(maps.Keys(books)), "codes", "web") {
+			if book == "export" { // it has codes, and the names of sheets by which scripts find them
+				continue
+			}
 			for key, text := range readBook(t, book, lang) {
 				for _, form := range text.forms() {
 					if word := replaced.FindString(notProse.ReplaceAllString(form, "")); word != "" {
