@@ -81,8 +81,9 @@ func TestExpensivePowerIsDeliveredLater(t *testing.T) {
 		t.Fatal("got all power figures at once, want some to be late")
 	}
 
+	const patience = 10 * time.Minute // under the race detector, a busy machine computes for over a minute
 	for countLate(read()) > 0 {
-		if _, err := changed.NextMsg(time.Minute); err != nil {
+		if _, err := changed.NextMsg(patience); err != nil {
 			t.Fatal("wait for the announcement of late power:", err)
 		}
 	}
