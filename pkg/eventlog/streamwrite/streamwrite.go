@@ -61,6 +61,9 @@ func (a Attempt) checkRecovered(ctx context.Context) error {
 
 	elapsed := time.Since(a.startedAt)
 	stream, err := js.Stream(ctx, a.stream)
+	if errors.Is(err, jetstream.ErrStreamNotFound) {
+		return nil // a loss needs other advice than a full disk, and the stream's service gives it
+	}
 	if err != nil {
 		return err
 	}
