@@ -26,11 +26,11 @@ func (b builder) unconfirmedEnd() *UnconfirmedEnd {
 	return &UnconfirmedEnd{Action: b.path("/change"), Command: b.input.Reader.NewCommandID()}
 }
 
-// draftText says why minutes are a draft.
-func (b builder) draftText() string {
+// lapseText says why the last approval did not count, or returns "".
+func (b builder) lapseText() string {
 	switch lapse := b.current().GetSession().GetApproval().GetLapse(); {
 	case lapse == nil:
-		return b.Say("page/draft-what")
+		return ""
 	case lapse.Denied:
 		return b.Say("page/lapsed-denied")
 	}

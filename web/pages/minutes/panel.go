@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"slices"
 
 	"tavolo/pkg/formats/doc"
@@ -50,9 +51,10 @@ func (b builder) panel() Panel {
 	switch session.GetApproval().GetState() {
 	case apiv1.MinutesState_MINUTES_STATE_DRAFT:
 		panel.Status = &doc.Status{Text: b.stateOnPaper(), Tone: "wait", Icon: "wait"}
-		panel.Text = b.draftText()
+		panel.Text = cmp.Or(b.lapseText(), b.Say("page/draft-what"))
 	case apiv1.MinutesState_MINUTES_STATE_CONTESTED:
 		panel.Status = &doc.Status{Text: state, Tone: "stop", Icon: "warn"}
+		panel.Text = b.lapseText()
 	case apiv1.MinutesState_MINUTES_STATE_APPROVED:
 		panel.Status = &doc.Status{Text: state, Tone: "go", Icon: "check"}
 		panel.Text = b.Say("page/approved-what")
