@@ -85,7 +85,7 @@ func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 	initial := url.Values{"text": {task.Text}, "who": people, "when": {task.Due}}
 	current := forms.Submission{Text: task.Text, Subject: strings.Join(people, " "), Time: task.Due, Initial: initial.Encode()}
 	input := s.formValues(actionSaveTask, current)
-	if input.Initial == "" { // its other fields could undo what others have changed since
+	if input.Initial == "" && task.Number != 0 { // its other fields could undo what others have changed since
 		current.Text = input.Text
 		input = current
 	}

@@ -63,3 +63,17 @@ func TestTaskFormWithoutInitialValuesIsShownAgain(t *testing.T) {
 		t.Errorf("command of the second form = %v, want %v", got, want)
 	}
 }
+
+func TestRefusedNewTaskKeepsItsPersonAndDay(t *testing.T) {
+	t.Parallel()
+
+	page := pageState{Locale: "it", Facilitates: true, NewCommandID: func() string { return "" }}
+	page.Problem = page.Say("page/stale")
+	page.RejectedInput = forms.Submission{Act: actionSaveTask, Text: "Prezzi", Subject: "ada", Time: "2027-03-04"}
+
+	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada"}}}
+	fields := page.taskForm(group, &apiv1.TaskView{}).Details
+	if who, when := fields[0], fields[1]; !who.Options[0].Chosen || when.Value != "2027-03-04" {
+		t.Errorf("the form has the people %v and the day %q, want those that were sent", who.Options, when.Value)
+	}
+}
