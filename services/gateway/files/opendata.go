@@ -87,8 +87,8 @@ func (c *openDataCache) store(f openDataFile) {
 	c.files = append(c.files, f)
 
 	size := 0
-	for i, v := range slices.Backward(c.files) {
-		size += len(v.data)
+	for i, file := range slices.Backward(c.files) {
+		size += len(file.data)
 		if size > maxOpenDataBytes {
 			c.files = slices.Delete(c.files, 0, i+1)
 			return

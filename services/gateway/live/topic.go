@@ -392,8 +392,8 @@ func (t *topic) confirmUnchanged(sequence uint64) {
 // the whole result, which is then cheaper to send.
 func (t *topic) trimPastVersions() {
 	patchBytes := 0
-	for i, v := range slices.Backward(t.pastVersions) {
-		patchBytes += v.patchToNext.size
+	for i, past := range slices.Backward(t.pastVersions) {
+		patchBytes += past.patchToNext.size
 		versionCount := len(t.pastVersions) - i
 		if versionCount > t.hub.Limits.maxPastVersions || patchBytes > t.result.jsonSize {
 			t.pastVersions = append([]version(nil), t.pastVersions[i+1:]...) // copy, to free the dropped versions

@@ -2,6 +2,7 @@ package minutes
 
 import (
 	"strings"
+
 	"tavolo/pkg/formats/doc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )

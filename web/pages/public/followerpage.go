@@ -127,8 +127,10 @@ func (p followerPage) changes() (notes []string) {
 }
 
 func (p followerPage) confirmForm(waiting []*feedv1.FollowedList) forms.Form {
-	choice := forms.ExtraField{Name: "list", Type: "checkbox",
-		Label: p.loc.Say("page/summary-waiting-lists"), Hint: p.loc.Say("page/summary-waiting-hint")}
+	choice := forms.ExtraField{
+		Name: "list", Type: "checkbox",
+		Label: p.loc.Say("page/summary-waiting-lists"), Hint: p.loc.Say("page/summary-waiting-hint"),
+	}
 
 	var ids []string
 	for _, list := range waiting {

@@ -37,9 +37,11 @@ func withSummaryForm(loc doc.Locale, page forms.Page, filter *feedv1.PublicFilte
 	page.Forms = []forms.Form{{
 		Act: "follow", Button: loc.Say("page/summary-ask"), Notice: doc.NoticeAddress(filter.Workspace),
 		Details: []forms.ExtraField{
-			{Name: "address", Type: "email",
+			{
+				Name: "address", Type: "email",
 				Label: loc.Say("page/summary-address"), Hint: loc.Say("page/summary-address-hint"),
-				Value: typed.Get("address"), Required: true},
+				Value: typed.Get("address"), Required: true,
+			},
 			{Name: "frequency", Label: loc.Say("page/summary-frequency"), Options: []forms.Option{
 				{Value: "weekly", Text: loc.Say("page/summary-weekly")},
 				{Value: monthly, Text: loc.Say("page/summary-monthly"), Chosen: typed.Get("frequency") == monthly},

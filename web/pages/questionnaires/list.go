@@ -61,8 +61,7 @@ func listPage(
 	loc doc.Locale, workspace, initiative, title string, questionnaires []*apiv1.QuestionnaireView, isFacilitator bool,
 ) ListPage {
 	groupPath := doc.InitiativeAddress(workspace, initiative, "")
-	page := ListPage{
-		Kind: title, Title: loc.Say("page/ask-list-kind"), Notes: []string{loc.Say("page/ask-or-vote")}}
+	page := ListPage{Kind: title, Title: loc.Say("page/ask-list-kind"), Notes: []string{loc.Say("page/ask-or-vote")}}
 
 	if isFacilitator {
 		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/ask-new"), Href: groupPath + "/questions/new"})

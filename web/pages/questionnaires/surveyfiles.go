@@ -209,8 +209,7 @@ func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) ex
 	}
 
 	labelValue := func(code string, label func(loc doc.Locale) string) {
-		column.Values = append(column.Values, export.Value{Code: code,
-			It: label(fileItalian), En: label(fileEnglish)})
+		column.Values = append(column.Values, export.Value{Code: code, It: label(fileItalian), En: label(fileEnglish)})
 	}
 
 	labelValue(strconv.Itoa(questionnaire.NotAsked), func(loc doc.Locale) string { return loc.Say("page/ask-not-asked") })
@@ -318,8 +317,9 @@ func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
 	}
 
 	for _, kind := range questionKinds {
-		kindColumn.Values = append(kindColumn.Values, export.Value{Code: kindCode(kind),
-			It: fileItalian.Label(kind), En: fileEnglish.Label(kind)})
+		kindColumn.Values = append(kindColumn.Values, export.Value{
+			Code: kindCode(kind), It: fileItalian.Label(kind), En: fileEnglish.Label(kind),
+		})
 	}
 
 	table := export.NewTable("questions", []export.Column{
