@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -55,13 +54,18 @@ func TestNoReaderLearnsAHiddenSide(t *testing.T) {
 		})
 		t.Run(fmt.Sprint("commands ", seed), func(t *testing.T) {
 			t.Parallel()
-			group.playContract(t, rand.New(rand.NewPCG(seed, 54)))
+
+			random, found := rand.New(rand.NewPCG(seed, 54)), newDifferences(t)
+			playContract(t, random, func() *exchange {
+				order := random.Perm(len(worlds))
+				return group.newExchange(t, random, found, worlds[order[0]], worlds[order[1]])
+			})
 		})
 	}
 }
 
-// playContract sends every command of the contract in an open meeting, and compares two worlds after each.
-func (g *drawnGroup) playContract(t *testing.T, random *rand.Rand) {
+// playContract sends every command of the contract in an open meeting, and compares the servers after each.
+func playContract(t *testing.T, random *rand.Rand, start func() *exchange) {
 	deck := slices.DeleteFunc(slices.Clone(APIMethods()), func(m *rpc.Method) bool {
 		return m.Descriptor.Output().FullName() != proto.MessageName(&commandv1.Receipt{}) ||
 			m.Descriptor.Input().ParentFile().Package() != "tavolo.command.v1"
@@ -71,10 +75,9 @@ func (g *drawnGroup) playContract(t *testing.T, random *rand.Rand) {
 
 	var unread []source
 	var refused []string
-	all, isSecondTurn, found := len(deck), map[*rpc.Method]bool{}, newDifferences(t)
+	all, isSecondTurn := len(deck), map[*rpc.Method]bool{}
 	for len(deck) > 0 {
-		order := random.Perm(len(worlds))
-		x := g.newExchange(t, random, found, worlds[order[0]], worlds[order[1]])
+		x := start()
 		x.unread = unread
 		x.playOpening()
 
@@ -141,7 +144,15 @@ func (g *drawnGroup) newExchange(t *testing.T, random *rand.Rand, found *differe
 		}
 		// She shows a side for a while, so the group knows that she has one.
 		sides[g.withdrawer] = cmp.Or(sides[g.withdrawer], "citizen")
-		x.servers = append(x.servers, g.startCopy(t, options, w.name, sides))
+
+		srv := g.startCopy(t, options, w)
+		srv.sides = sides
+		for _, person := range g.hidden {
+			if person != g.newcomer {
+				srv.as(person, sideDeclared(person, sides[person]))
+			}
+		}
+		x.servers = append(x.servers, srv)
 	}
 
 	return x
@@ -199,10 +210,11 @@ func (x *exchange) send(s step) (refusal string) {
 
 	var responses, statuses []string
 	for _, srv := range x.servers {
-		response, data := MustSend(x.t, x.devices[s.sender], http.MethodPost, srv.URL+path, srv.withSides(body),
-			append([]string{"Origin", srv.URL, "Accept-Language", "en"}, x.headers...)...)
-		responses = append(responses, fmt.Sprint(response.StatusCode, " ", string(data)))
-		statuses = append(statuses, fmt.Sprint(response.StatusCode, " ", response.Header.Get("Tavolo-Code")))
+		response := srv.do(action{
+			Kind: actionSend, Sender: s.sender, Pattern: path, Path: path, Body: srv.withSides(body), Headers: x.headers,
+		})
+		status, _, _ := strings.Cut(response, "\n")
+		responses, statuses = append(responses, response), append(statuses, status)
 	}
 
 	refusals := 0
@@ -227,7 +239,7 @@ func (x *exchange) send(s step) (refusal string) {
 	}
 	if opening, ok := s.command.(*commandv1.OpenSession); ok {
 		for _, srv := range x.servers { // the counts would otherwise get different places in each log
-			srv.AwaitAnswerCounts(exchangeWorkspace, opening.Session)
+			srv.do(action{Kind: actionAwaitCounts, Path: opening.Session})
 		}
 	}
 	x.lastCommand = fmt.Sprintf("%s's %T{%v}", s.sender, s.command, s.command)

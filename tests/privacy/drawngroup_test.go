@@ -1,6 +1,8 @@
 package privacy
 
 import (
+	"encoding/gob"
+	"log/slog"
 	"net/http"
 	"slices"
 	"strings"
@@ -24,13 +26,15 @@ import (
 type world struct {
 	name  string
 	sides []string
+	// transcript gets the actions of the world's server, unless it is nil.
+	transcript *gob.Encoder
 }
 
 var worlds = []world{
-	{"all service users", []string{"user"}},
-	{"drawn sides", []string{"user", "user", "user", "professional", "family", "psw", ""}},
-	{"no service user", []string{"professional", "family", "psw", "director"}},
-	{"no side stated", []string{""}},
+	{name: "all service users", sides: []string{"user"}},
+	{name: "drawn sides", sides: []string{"user", "user", "user", "professional", "family", "psw", ""}},
+	{name: "no service user", sides: []string{"professional", "family", "psw", "director"}},
+	{name: "no side stated", sides: []string{""}},
 }
 
 // drawnGroup is the data folder of a stopped server with a public group, and the devices that act and read in it.
@@ -62,12 +66,20 @@ const membersWithoutDevice = 12
 // members are the readers who take part. Only the first shows her side.
 var members = []string{"member", "hiding member", "stand-in"}
 
+func drawnOptions() node.Options {
+	return node.Options{
+		Limits: WithoutRateLimits(), CheckpointInterval: time.Hour,
+		Logger: slog.New(slog.DiscardHandler), Services: node.AllServices, Listen: "127.0.0.1:0",
+	}
+}
+
 func prepareDrawnGroup(t *testing.T) *drawnGroup {
 	t.Helper()
 
 	const workspace = exchangeWorkspace
 	now := testclock.Now().UTC().Truncate(time.Second)
-	options := node.Options{Clock: func() time.Time { return now }, Limits: WithoutRateLimits(), CheckpointInterval: time.Hour}
+	options := drawnOptions()
+	options.Clock = func() time.Time { return now }
 	srv := startProbedMeeting(t, options, bench.MeetingSize{People: membersWithoutDevice, Items: 1})
 	g := &drawnGroup{
 		options: srv.Options, people: slices.Clone(srv.Room.People), idOf: map[string]string{},
@@ -96,6 +108,7 @@ func prepareDrawnGroup(t *testing.T) *drawnGroup {
 	enter("former member", workspace, exchangeGroup, apiv1.Grant_GRANT_TAKE_PART)
 	enter("observer", workspace, exchangeGroup, apiv1.Grant_GRANT_READ)
 	enter("administrator", workspace, "", apiv1.Grant_GRANT_ADMINISTER)
+	enter("evaluator", workspace, "", apiv1.Grant_GRANT_READ)
 	enter("member of another group", workspace, "altro", apiv1.Grant_GRANT_TAKE_PART)
 	enter("member of another department", "riunione-1", exchangeGroup, apiv1.Grant_GRANT_FACILITATE)
 
@@ -181,20 +194,18 @@ type drawnServer struct {
 	*exchangeServer
 	world string
 	// sides has each person's side.
-	sides map[string]string
+	sides      map[string]string
+	devices    map[string]*http.Client
+	feedToken  string
+	transcript *gob.Encoder
 }
 
-func (g *drawnGroup) startCopy(t *testing.T, options node.Options, world string, sides map[string]string) *drawnServer {
+func (g *drawnGroup) startCopy(t *testing.T, options node.Options, w world) *drawnServer {
 	t.Helper()
-
-	srv := &drawnServer{exchangeServer: startFromCopy(t, options), world: world, sides: sides}
-	for _, person := range g.hidden {
-		if person != g.newcomer {
-			srv.as(person, sideDeclared(person, sides[person]))
-		}
+	return &drawnServer{
+		exchangeServer: startFromCopy(t, options), world: w.name, devices: g.devices, feedToken: g.feedToken,
+		transcript: w.transcript,
 	}
-
-	return srv
 }
 
 // sideOf stands for a person's side until a server replaces it with its own.

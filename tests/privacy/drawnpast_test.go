@@ -49,7 +49,7 @@ func (x *exchange) importMeeting() {
 	people := x.people[:membersWithoutDevice]
 	against := []string{pick(x, people[9:11]), people[11]}
 	for _, srv := range x.servers {
-		srv.ImportMinutes(srv.minutesFile(people, against))
+		srv.do(action{Kind: actionImport, Body: string(srv.minutesFile(people, against))})
 	}
 }
 

@@ -85,6 +85,14 @@ func (x *exchange) everySource() (sources []source) {
 	return sources
 }
 
+func (x *exchange) sourcesByPattern() map[string][]source {
+	byPattern := map[string][]source{}
+	for _, s := range x.everySource() {
+		byPattern[s.pattern] = append(byPattern[s.pattern], s)
+	}
+	return byPattern
+}
+
 // The limits of a run without -exchanges, in which every pattern is still compared for every reader.
 const (
 	// requestsPerQuery exceeds the number of decisions, so it only thins out the requests that combine several subjects.
@@ -105,10 +113,7 @@ func (x *exchange) compareEverything() {
 	x.t.Helper()
 
 	x.awaitFeeds()
-	byPattern := map[string][]source{}
-	for _, s := range x.everySource() {
-		byPattern[s.pattern] = append(byPattern[s.pattern], s)
-	}
+	byPattern := x.sourcesByPattern()
 
 	answers := map[string]int{}
 	for _, pattern := range slices.Sorted(maps.Keys(byPattern)) {
@@ -197,14 +202,14 @@ func (x *exchange) compareSome() {
 
 func (x *exchange) awaitViews() {
 	for _, srv := range x.servers {
-		srv.AwaitViews()
+		srv.do(action{Kind: actionAwaitViews})
 	}
 }
 
 func (x *exchange) awaitFeeds() {
 	x.awaitViews()
 	for _, srv := range x.servers {
-		srv.AwaitEntries(x.feedToken, srv.CountReleases().Count())
+		srv.do(action{Kind: actionAwaitFeeds})
 	}
 }
 
@@ -220,14 +225,14 @@ func (x *exchange) compare(s source) (answered bool) {
 	}
 
 	servers := x.servers
-	if *exchangeSeeds == 0 {
+	if *exchangeSeeds == 0 && len(servers) > 1 {
 		servers = []*drawnServer{servers[0], pick(x, servers[1:])}
 	}
 
 	for deadline := time.Now().Add(liveLag); ; time.Sleep(PollPause) {
 		var texts []string
 		for _, srv := range servers {
-			texts = append(texts, srv.fetch(x.devices[s.reader], s))
+			texts = append(texts, srv.fetch(s))
 		}
 
 		// Once the test has failed, waiting would only delay the list of differences.
@@ -246,17 +251,16 @@ var (
 	lagNotice = regexp.MustCompile(`"currentUntil": ?"[^"]*", ?`)
 )
 
-func (srv *drawnServer) fetch(device *http.Client, s source) string {
+func (srv *drawnServer) fetch(s source) string {
 	srv.T.Helper()
 
 	if s.method == methodLive {
-		watch := WatchTopicIn(srv.T, &Browser{Server: srv.Browser().Server, Client: device}, exchangeWorkspace, s.path)
+		watch := WatchTopicIn(srv.T, &Browser{Server: srv.Browser().Server, Client: srv.devices[s.reader]}, exchangeWorkspace, s.path)
 		defer watch.Conn.Close() // a device may have only 20 sockets
 
 		watch.MayBeRefused = true
 		return fmt.Sprint(statusOK, lagNotice.ReplaceAllString(liveSequence.ReplaceAllString(watch.Until("snapshot", ""), ""), ""))
 	}
 
-	text := srv.Read(device, "en", s.method, s.path, s.body)
-	return strings.ReplaceAll(lagNotice.ReplaceAllString(text, ""), srv.Node.Gateway.Addr(), "HOST")
+	return srv.do(action{Kind: actionRead, Sender: s.reader, Pattern: s.pattern, Method: s.method, Path: s.path, Body: s.body})
 }
