@@ -73,7 +73,7 @@ var ownershipTests = map[string]string{
 		TestMergedSeats_VoteOfTheWholeGroup TestMergedSeats_ThePersonChoosesTheBallot
 		TestMergedSeats_WhichBallotCounts TestMergedSeats_OneSecretBallot TestSplitSeats_RestoreTheVote
 		TestTwoAnswersOfOnePersonAboutADayCountOnce TestMergeSeats_KeepsThePersonInTheRoomOnce
-		TestMergeSeats_KeepsWordsAndTurn`,
+		TestMergeSeats_KeepsWordsAndTurn TestAnswersOnAPhoneHoldForTheListedSeat TestErasureCoversTheSeatOfALostPhone`,
 
 	"9": `TestFormerMembersAndEndorsersHaveNoVote TestLeavingEndsTasksAndTutoring TestRemovalEndsOpenInvitations
 		TestGroupEndsOnlyWhenNothingRuns TestEndedGroupAcceptsOnlyPersonalRights`,

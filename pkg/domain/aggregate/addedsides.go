@@ -36,15 +36,8 @@ func sidelessAttendees(meeting *session.State) (people []string) {
 	return people
 }
 
-// sidesOfFirstSeats gives a merged duplicate the side of the person's first seat.
-func sidesOfFirstSeats(group *initiative.State) decision.Roll {
-	return func(participant string) (decision.Capacity, bool) {
-		return group.LookUpMember(group.CanonicalID(participant))
-	}
-}
-
 func addedSidesEvents(vote *decision.State, meeting *session.State, group *initiative.State) []*eventv1.Event {
-	return datedAtDecision(vote, vote.AddSides(sidesOfFirstSeats(group), sidelessAttendees(meeting)))
+	return datedAtDecision(vote, vote.AddSides(group.LookUpMember, sidelessAttendees(meeting)))
 }
 
 // datedAtDecision keeps the decision's roles the same as of any time. sides may be nil.

@@ -127,7 +127,7 @@ func followPeopleIn(meetingKey Key, answered string, load Load, now time.Time) (
 		}
 		record(vote.Decision.FollowMerges(room))
 		if wasReleased := vote.Decision.FirstSeq < meeting.conduct.releasedSeq; isOpen && !wasReleased {
-			record(datedAtDecision(vote.Decision, vote.Decision.CorrectSides(sidesOfFirstSeats(group.Initiative), answered)))
+			record(datedAtDecision(vote.Decision, vote.Decision.CorrectSides(room.Roll, answered)))
 		}
 		record(addedSidesEvents(vote.Decision, meeting.Session, group.Initiative))
 

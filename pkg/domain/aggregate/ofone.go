@@ -2,6 +2,7 @@ package aggregate
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -43,7 +44,7 @@ func PersonalEvent(
 ) (fact proto.Message, texts []decider.Words, involved bool) {
 	event := e.ProtoReflect()
 	payloadField := event.WhichOneof(event.Descriptor().Oneofs().ByName("fact"))
-	isOwnEntry := commit.Actor.GetParticipant() == participant && !e.CopiesSides()
+	isOwnEntry := cmp.Or(commit.Actor.GetSeat(), commit.Actor.GetParticipant()) == participant && !e.CopiesSides()
 	if payloadField == nil || (!isOwnEntry && !concerns(e, participant)) {
 		return nil, nil, false
 	}

@@ -40,8 +40,9 @@ func TestMemberReadsOnlyOwnAndShownSides(t *testing.T) {
 		"":   {"member f1": "family", "seat f1": "family", "voter f1": "family"},
 	} {
 		got := map[string]string{}
-		for _, member := range e.readBy(reader, e.group()).Initiative.Members {
-			got["member "+member.Participant] = member.Constituency
+		group := e.readBy(reader, e.group()).Initiative
+		for _, member := range group.Members {
+			got["member "+member.Participant] = group.CapacityOf(&member).Constituency
 		}
 		for _, seat := range e.readBy(reader, e.meetingAt(first)).Session.Seats {
 			got["seat "+seat.Participant] = seat.Constituency

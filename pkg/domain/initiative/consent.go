@@ -7,22 +7,10 @@ import (
 
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/person"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
-
-// Consent is a member's latest answer to one privacy consent, such as showing their name in the minutes.
-type Consent struct {
-	// Code identifies the consent, for example NameInMinutes.
-	Code    string
-	Version uint32 // version of the wording that the member saw
-	// Given is true if the member agreed.
-	Given bool
-	// Unasked is true if the member has not been asked yet. This has the same effect as a refusal.
-	Unasked bool
-	// Source says who recorded the answer.
-	Source Source
-}
 
 // The codes of the consents that control how Tavolo shows names and texts. A department can define further consents.
 const (
@@ -32,7 +20,7 @@ const (
 	WordsInMinutes = "words_in_minutes"
 	// CapacityBesideName is the consent to show a person's stakeholder group ("capacity") beside their name. Without
 	// this consent, other members do not learn it, and no rule counts the person for it.
-	CapacityBesideName = "capacity_beside_name"
+	CapacityBesideName = person.SideConsent
 	// Research is the consent that lets evaluators and researchers see what this person did. What the group did as a
 	// whole is always visible to them.
 	Research = "research"
@@ -40,59 +28,6 @@ const (
 
 // ConsentsVersion is the version of the consents' current wording. The client has a copy in entering/answer.ts.
 const ConsentsVersion = 3
-
-// Refuses reports whether the privacy consent with this code counts as withheld. It is true if the member declined, has
-// an explicit "not yet asked" entry, or was erased. It is false if the member has no entry for the consent at all, as
-// is the case for people from imported minutes.
-func (m *Member) Refuses(code string) bool {
-	i := m.consentIndex(code)
-	return m.Forgotten || (i >= 0 && !m.Consents[i].Given)
-}
-
-// SaysNo reports whether the member was asked for the privacy consent with this code and refused it. It is also true if
-// the member's data were erased.
-func (m *Member) SaysNo(code string) bool {
-	i := m.consentIndex(code)
-	answeredNo := i >= 0 && !m.Consents[i].Given && !m.Consents[i].Unasked
-	return m.Forgotten || answeredNo
-}
-
-// Gives reports whether the member explicitly gave the privacy consent with this code. It returns false once the
-// member's data have been erased.
-func (m *Member) Gives(code string) bool {
-	i := m.consentIndex(code)
-	return !m.Forgotten && i >= 0 && m.Consents[i].Given
-}
-
-// Refuses reports whether the participant has withheld the privacy consent with this code. See Member.Refuses for the
-// details, and SaysNo for a merged duplicate. It returns false for an unknown participant.
-func (s *State) Refuses(participant, code string) bool {
-	i, ok := s.indexByID[participant]
-	return ok && s.Members[i].Refuses(code) || s.SaysNo(participant, code)
-}
-
-// SaysNo reports whether the participant explicitly declined the privacy consent with this code, or was erased. A
-// person who joined twice answers only under her first seat, so a no there also covers the merged duplicate.
-func (s *State) SaysNo(participant, code string) bool {
-	i, ok := s.indexByID[participant]
-	if !ok {
-		return false
-	}
-
-	firstSeat := &s.Members[s.indexByID[s.CanonicalID(participant)]]
-	if code == WordsInMinutes {
-		firstSeat = &Member{Consents: firstSeat.Consents} // her erasure is no refusal of the duplicate's words
-	}
-	return s.Members[i].SaysNo(code) || firstSeat.SaysNo(code)
-}
-
-// ShowsSide reports whether a participant agreed that the group reads their side beside their name.
-func (s *State) ShowsSide(participant string) bool {
-	i, ok := s.indexByID[participant]
-	return ok && !s.Members[i].Forgotten && slices.ContainsFunc(s.Members[i].Consents, func(c Consent) bool {
-		return c.Code == CapacityBesideName && c.Given && !c.Unasked
-	})
-}
 
 // ShownSide returns the side of a participant who shows it.
 func (s *State) ShownSide(participant string) (side decision.Capacity, isShown bool) {
@@ -109,19 +44,16 @@ func (s *State) ShowsAllSides() bool {
 
 // WithoutSides returns a read-only copy in which only the known members have a side.
 func (s *State) WithoutSides(known decision.KnownSides) *State {
-	hidden := *s
+	hidden, isHidden := *s, make(map[string]bool, len(s.Members))
 	hidden.Members = slices.Clone(s.Members)
 	for i := range hidden.Members {
-		if m := &hidden.Members[i]; !known.Has(m.Participant, m.Capacity()) {
-			m.Constituency, m.EmployedByDepartment, m.SpeaksFor = "", false, ""
+		if m := &hidden.Members[i]; !known.Has(m.Participant, s.CapacityOf(m)) {
+			isHidden[m.Participant], m.SpeaksFor = true, ""
 		}
 	}
 
+	hidden.Directory = s.Directory.WithoutSides(isHidden)
 	return &hidden
-}
-
-func (m *Member) consentIndex(code string) int {
-	return slices.IndexFunc(m.Consents, func(c Consent) bool { return c.Code == code })
 }
 
 func (s *State) recordConsents(
@@ -134,51 +66,51 @@ func (s *State) recordConsents(
 		return nil, decider.Refuse("initiative/no-consent-named")
 	}
 
-	return s.consentEvents(s.Members[s.indexByID[c.Participant]], c.Consents, actor, at)
+	return s.consentEvents(s.answeringSeat(actor, c.Participant), c.Consents, actor, at)
 }
 
+// consentEvents records an answer of a merged person even if it repeats one, which may be that of another of her seats.
 func (s *State) consentEvents(
-	member Member, answers []*eventv1.ConsentStated, actor *eventv1.Actor, at *timestamppb.Timestamp,
+	seat string, answers []*eventv1.ConsentStated, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
-	member.Consents = slices.Clone(member.Consents)
-	by := sourceKind(actor, member.Participant)
+	respondent, by, isMerged := s.PersonOf(seat), sourceKind(actor, seat), len(s.IDsOf(seat)) > 1
 	for _, answer := range answers {
 		if !codePattern.MatchString(answer.Consent) || (answer.Given && answer.Unasked) {
 			return nil, decider.Refuse("initiative/consent-malformed")
 		}
 
-		if !member.alreadyHas(answer, by) {
-			if err := member.checkMayAnswer(answer, by); err != nil {
+		if !addsNothing(respondent, answer, by) {
+			if err := checkMayAnswer(respondent, seat, answer, by); err != nil {
 				return nil, err
 			}
-			member.setConsent(answer, Source{Kind: by})
-		} else if !s.isNewRefusalOfMergedSeat(member.Participant, answer, by) {
+			// The first entry for a code counts, so this one decides about the command's further answers.
+			respondent.Consents = slices.Concat([]person.Consent{newConsent(answer, person.Source{Kind: by})}, respondent.Consents)
+		} else if answer.Unasked || !isMerged {
 			continue
 		}
+
 		events = append(events, eventv1.NewEvent(at, &eventv1.ConsentStated{
-			Participant: member.Participant, Consent: answer.Consent, Version: answer.Version,
-			Given: answer.Given, Unasked: answer.Unasked,
+			Participant: seat, Consent: answer.Consent, Version: answer.Version, Given: answer.Given, Unasked: answer.Unasked,
 		}))
 	}
 
 	return events, nil
 }
 
-// alreadyHas reports whether an answer adds nothing to the record. "Not yet asked" never replaces an entry.
-func (m *Member) alreadyHas(answer *eventv1.ConsentStated, by SourceKind) bool {
-	i := m.consentIndex(answer.Consent)
-	if i < 0 {
+// addsNothing reports whether an answer repeats the person's. "Not yet asked" never replaces an entry.
+func addsNothing(respondent person.Person, answer *eventv1.ConsentStated, by person.SourceKind) bool {
+	current, hasEntry := respondent.Consent(answer.Consent)
+	if !hasEntry {
 		return false
 	}
 
-	current := m.Consents[i]
 	isSame := !current.Unasked && current.Given == answer.Given
 	switch {
 	case answer.Unasked:
 		return true
-	case current.Source.Kind == OwnAnswer && by.needsNoProof():
+	case !by.MayReplace(current.Source.Kind):
 		return isSame
-	case current.Source.Kind != OwnAnswer && by == OwnAnswer, current.Source.InRoom != 0:
+	case current.Source.Kind != person.OwnAnswer && by == person.OwnAnswer, current.Source.InRoom != 0:
 		return false
 	}
 
@@ -187,28 +119,35 @@ func (m *Member) alreadyHas(answer *eventv1.ConsentStated, by SourceKind) bool {
 
 // checkMayAnswer limits what a facilitator enters. Only the member shows a side that she stated herself, or reverses a
 // refusal that no facilitator entered.
-func (m *Member) checkMayAnswer(answer *eventv1.ConsentStated, by SourceKind) error {
-	source := m.ConsentSource(answer.Consent)
-	reversesRefusal := m.SaysNo(answer.Consent) && !source.Kind.needsNoProof()
-	showsOwnSide := answer.Consent == CapacityBesideName && m.SideSource.Kind == OwnAnswer
-	isNewlyGiven := answer.Given && !m.Gives(answer.Consent)
-	if by.needsNoProof() && isNewlyGiven && (reversesRefusal || showsOwnSide) {
+func checkMayAnswer(respondent person.Person, seat string, answer *eventv1.ConsentStated, by person.SourceKind) error {
+	current, _ := respondent.Consent(answer.Consent)
+	isNewlyGiven := answer.Given && !respondent.Gives(answer.Consent)
+	showsSide := answer.Consent == CapacityBesideName && isNewlyGiven
+
+	reversesRefusal := isNewlyGiven && respondent.SaysNo(answer.Consent) && !current.Source.Kind.NeedsNoProof()
+	showsOwnSide := showsSide && respondent.Side.Source.Kind == person.OwnAnswer
+	switch {
+	case by.NeedsNoProof() && (reversesRefusal || showsOwnSide):
 		return decider.Refuse("initiative/consent-of-another")
+	case showsSide && respondent.SideSeat != "" && respondent.SideSeat != seat:
+		return decider.Refuse("initiative/side-of-other-seat")
 	}
 
-	return source.checkMayReplace(by)
+	return checkMayReplace(current.Source, by)
 }
 
-func (m *Member) setConsent(answer *eventv1.ConsentStated, source Source) {
-	consent := Consent{Code: answer.Consent, Version: answer.Version, Given: answer.Given, Unasked: answer.Unasked}
+func newConsent(answer *eventv1.ConsentStated, source person.Source) person.Consent {
+	consent := person.Consent{Code: answer.Consent, Version: answer.Version, Given: answer.Given, Unasked: answer.Unasked}
 	if !answer.Unasked {
 		consent.Source = source
 	}
+	return consent
+}
 
-	if i := m.consentIndex(consent.Code); i >= 0 {
-		m.Consents[i] = consent
-	} else {
-		m.Consents = append(m.Consents, consent)
+// evolveConsent skips the copies of other seats' answers, which a merge and a split recorded up to version 2.0.0.
+func (s *State) evolveConsent(answer *eventv1.ConsentStated, f decider.Fact) {
+	if isCopy := f.Seq != 0 && f.Seq == s.lastMergeSeq; !isCopy {
+		s.RecordConsent(answer.Participant, newConsent(answer, consentSource(f, answer)))
 	}
 }
 

@@ -54,7 +54,6 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	member := &s.Members[i]
 	if !member.Forgotten { // a repeated erasure keeps the first reason
 		member.ForgottenBecause = f.SealedText("reason", e.Reason)
-		s.passRefusalsOn(member)
 	}
 
 	destroyedKeys := map[string]bool{} // copy: other goroutines may be reading the previous state
@@ -64,6 +63,7 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	}
 
 	member.Forgotten = true
+	s.EraseSeat(e.Participant)
 	member.Ref, member.Name = decider.Words{}, decider.Words{}
 	member.keysMarkedForDestruction = destroyedKeys
 	s.anyForgotten = true
@@ -85,24 +85,6 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	}
 }
 
-// passRefusalsOn gives a person's refusals to the seats that were merged into hers. If she never confirmed the merge,
-// these outlast her erasure, and their own earlier consents must not apply again.
-func (s *State) passRefusalsOn(erased *Member) {
-	for _, id := range s.IDsOf(erased.Participant)[1:] {
-		if s.CanonicalID(id) != erased.Participant {
-			continue
-		}
-
-		duplicate := &s.Members[s.indexByID[id]]
-		duplicate.Consents = slices.Clone(duplicate.Consents) // other goroutines may be reading the previous state
-		for _, consent := range erased.Consents {
-			if erased.SaysNo(consent.Code) {
-				duplicate.setConsent(&eventv1.ConsentStated{Consent: consent.Code, Version: consent.Version}, consent.Source)
-			}
-		}
-	}
-}
-
 func (s *State) endTutoring(participant string) {
 	maps.DeleteFunc(s.tutors, func(tutee, tutor string) bool { return tutee == participant || tutor == participant })
 }
@@ -118,9 +100,8 @@ func (s *State) IsErased(participant string) bool {
 func (s *State) ActiveMembers() (members []string) {
 	for _, member := range s.Members {
 		_, hasDelegation := s.Delegations[member.Participant]
-		isDuplicate := s.mergedInto[member.Participant] != ""
 		isCurrent := !member.Forgotten && !member.Ending.Ended() && !member.Guest
-		if isCurrent && !isDuplicate && !hasDelegation {
+		if isCurrent && !s.isDuplicate(member.Participant) && !hasDelegation {
 			members = append(members, member.Participant)
 		}
 	}

@@ -39,8 +39,8 @@ func TestErasedSeatStaysInTheEvidence(t *testing.T) {
 	)
 
 	s := after.State()
-	if m := s.Members[0]; !m.Forgotten || m.Name.Sealed != nil || m.Ref.Sealed != nil || m.Constituency != "user" {
-		t.Errorf("erased member = %+v, want only the constituency kept", m)
+	if m := s.Members[0]; !m.Forgotten || m.Name.Sealed != nil || m.Ref.Sealed != nil {
+		t.Errorf("erased member = %+v, want no name and no short id", m)
 	}
 	if capacity, enrolled := s.LookUpMember("u1"); !enrolled || capacity.Constituency != "user" {
 		t.Errorf("Roll(u1) = %+v, %v, want an enrolled user", capacity, enrolled)

@@ -18,7 +18,7 @@ func (s *State) LookUpPerson(participant string) (decision.Capacity, bool) {
 		return decision.Capacity{}, false
 	}
 
-	capacity := s.Members[i].Capacity()
+	capacity := s.CapacityOf(&s.Members[i])
 	capacity.Guest = s.Members[i].Guest
 	return capacity, true
 }

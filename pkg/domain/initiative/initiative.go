@@ -20,13 +20,13 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/person"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -70,6 +70,8 @@ type State struct {
 	End End
 	// Members lists everyone who was ever enrolled, in order of enrolment.
 	Members []Member
+	// Directory has their sides and consents, and says which of them are one person.
+	person.Directory
 	// indexByID maps participant ids to indexes in Members.
 	indexByID map[string]int
 	// Unlogged lists decisions that were taken outside Tavolo, as members reported them afterwards, oldest first.
@@ -86,11 +88,6 @@ type State struct {
 	// tutors maps each member to the tutor (support person) whom they chose. It is kept outside Members, so that a list
 	// of members cannot reveal it.
 	tutors map[string]string
-	// mergedInto maps each duplicate participant id to the id into which it was directly merged. See merge.go.
-	mergedInto map[string]string
-	// canonicalIDs maps each duplicate participant id to the id that the person keeps, at the end of any chain of
-	// merges.
-	canonicalIDs map[string]string
 	// differentPeople holds the pairs of participants who were confirmed to be two different people.
 	differentPeople map[participantPair]bool
 	// unmergeSeqByID holds the participants who were merged as duplicates and later separated again. The value is the
@@ -98,7 +95,8 @@ type State struct {
 	unmergeSeqByID map[string]uint64
 	// sharedSinceSeq holds the log sequence of the first merge into a participant.
 	sharedSinceSeq map[string]uint64
-	lastSeatChange seatChange
+	// lastMergeSeq is the log sequence of the last merge or split.
+	lastMergeSeq uint64
 	// Delegations holds the delegates of each organisation, by the organisation's participant id.
 	Delegations map[string]Delegation
 	// anyForgotten is true if at least one member was erased. It is cached because every command checks it.
@@ -109,10 +107,7 @@ type State struct {
 func (s *State) Clone() *State {
 	clone := *s
 	clone.Members = slices.Clone(s.Members)
-	for i := range clone.Members {
-		clone.Members[i].Consents = slices.Clone(clone.Members[i].Consents)
-	}
-
+	clone.Directory = s.Directory.Clone()
 	clone.Tasks, clone.Visits = slices.Clone(s.Tasks), slices.Clone(s.Visits)
 	clone.Delegations = maps.Clone(s.Delegations)
 	clone.indexByID, clone.Unlogged = maps.Clone(s.indexByID), slices.Clone(s.Unlogged)
@@ -169,11 +164,9 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		participant := c.ConfirmPerson.Participant
 		return emit(&eventv1.PersonConfirmed{Participant: participant, Card: c.ConfirmPerson.Card}, s.checkMember(participant))
 	case *commandv1.Command_MergeSeats:
-		facts, err := s.mergeParticipants(c.MergeSeats)
-		return decider.Events(at, facts...), err
+		return emit(s.mergeParticipants(c.MergeSeats))
 	case *commandv1.Command_SplitSeats:
-		facts, err := s.splitParticipants(c.SplitSeats)
-		return decider.Events(at, facts...), err
+		return emit(s.splitParticipants(c.SplitSeats))
 	case *commandv1.Command_EndMembership:
 		return emit(s.endMembership(c.EndMembership, cmd.Actor))
 	case *commandv1.Command_ResumeMembership:
@@ -250,13 +243,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ParticipantEnrolled:
 		s.evolveEnrolled(e.ParticipantEnrolled, f)
 	case *eventv1.Event_CapacityDeclared:
-		declared := e.CapacityDeclared
-		if i, ok := s.indexByID[declared.Participant]; ok {
-			member := &s.Members[i]
-			member.Constituency, member.EmployedByDepartment = declared.Constituency, declared.EmployedByDepartment
-			member.Body, member.SpeaksFor = declared.Body, strings.Join(declared.SpeaksFor, " ")
-			member.SideSource = newSource(f, declared.Participant)
-		}
+		s.evolveSide(e.CapacityDeclared, f)
 	case *eventv1.Event_ParticipantNamed:
 		if i, ok := s.indexByID[e.ParticipantNamed.Participant]; ok {
 			s.Members[i].Name = f.SealedText("name", e.ParticipantNamed.Name)

@@ -148,9 +148,8 @@ func TestRepeatedConsentCausesNoEvent(t *testing.T) {
 func TestLastAnswerAboutAConsentCounts(t *testing.T) {
 	t.Parallel()
 	s := scenario(t).Given(opened, u1, stated("name_in_minutes", 1, true), stated("research", 1, true), stated("name_in_minutes", 2, false)).State()
-	m := s.Members[0]
-	refused := initiative.Consent{Code: initiative.NameInMinutes, Version: 2, Source: m.Consents[0].Source}
-	if len(m.Consents) != 2 || m.Consents[0] != refused || !m.Consents[1].Given {
+	m := s.PersonOf("u1")
+	if len(m.Consents) != 2 || !m.Consents[0].IsNo() || m.Consents[0].Version != 2 || !m.Consents[1].Given {
 		t.Errorf("Consents = %+v, want the name refused in version 2, and research given", m.Consents)
 	}
 	if !m.Refuses(initiative.NameInMinutes) || m.Refuses("research") || m.Refuses(initiative.WordsInMinutes) {
@@ -364,7 +363,7 @@ func TestUnaskedConsentCountsAsRefusedUntilAnswered(t *testing.T) {
 	scenario(t).Given(opened, u1).When(consent(unasked)).Then(unasked)
 
 	later := scenario(t).Given(opened, u1, unasked)
-	if m := later.State().Members[0]; !m.Refuses(initiative.NameInMinutes) || m.SaysNo(initiative.NameInMinutes) || m.Gives(initiative.NameInMinutes) {
+	if m := later.State().PersonOf("u1"); !m.Refuses(initiative.NameInMinutes) || m.SaysNo(initiative.NameInMinutes) || m.Gives(initiative.NameInMinutes) {
 		t.Errorf("consents = %+v, want Refuses true, and SaysNo and Gives false", m.Consents)
 	}
 

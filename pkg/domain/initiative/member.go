@@ -12,6 +12,7 @@ import (
 
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/person"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -20,23 +21,15 @@ import (
 type Member struct {
 	Participant string
 	// Ref is the encrypted short reference by which a minutes file or another program identifies the member.
-	Ref                  decider.Words
-	Name                 decider.Words
-	Constituency         string
-	EmployedByDepartment bool
+	Ref  decider.Words
+	Name decider.Words
 	// RenamedInTavolo is true if the last change of Name did not come from a minutes file.
 	RenamedInTavolo bool
 	// EnrolledThemselves is true if the member came in by invitation, and no one else added them.
 	EnrolledThemselves bool
-	// SideSource says who recorded Constituency and EmployedByDepartment.
-	SideSource Source
 	// Body is the kind of organisation (as in "public body"), such as "association". It is empty for a person.
 	// SpeaksFor holds the space-separated codes of the stakeholder groups that the organisation represents.
 	Body, SpeaksFor string
-	// Consents holds the member's latest answer to each privacy consent, in the order in which they were first
-	// recorded.
-	Consents []Consent
-	merged   mergedAnswers
 	// HeardRoomQuestion is true once the member was in the room when it was asked about the minutes.
 	HeardRoomQuestion bool
 	// Guest is true for a visitor, who has a name and consents like a member, and nothing else. See guest.go.
@@ -69,14 +62,15 @@ func (s *State) LookUpMember(participant string) (decision.Capacity, bool) {
 	if !ok || s.Members[i].Guest {
 		return decision.Capacity{}, false
 	}
-	return s.Members[i].Capacity(), true
+	return s.CapacityOf(&s.Members[i]), true
 }
 
-// Capacity returns the capacity in which the member takes part, for example as a family member or as an employed
+// CapacityOf returns the capacity in which a member takes part, for example as a family member or as an employed
 // professional. For an organisation, the result also has the stakeholder groups that it represents.
-func (m *Member) Capacity() decision.Capacity {
+func (s *State) CapacityOf(m *Member) decision.Capacity {
+	side := s.PersonOf(m.Participant).Side
 	return decision.Capacity{
-		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, SpeaksFor: m.SpeaksFor,
+		Constituency: side.Constituency, EmployedByDepartment: side.EmployedByDepartment, SpeaksFor: m.SpeaksFor,
 	}
 }
 
@@ -139,7 +133,7 @@ func (s *State) enrol(
 		if c.ByName {
 			answers = withUnasked(answers)
 		}
-		consents, err := s.consentEvents(Member{Participant: enrolment.Participant}, answers, actor, at)
+		consents, err := s.consentEvents(enrolment.Participant, answers, actor, at)
 		if err != nil {
 			return nil, err
 		}
@@ -154,17 +148,18 @@ func (s *State) evolveEnrolled(e *eventv1.ParticipantEnrolled, f decider.Fact) {
 		s.indexByID = map[string]int{}
 	}
 
-	var sideSource Source
+	side := person.Side{Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment}
 	if e.Constituency != "" {
-		sideSource = newSource(f, e.Participant)
+		side.Source = newSource(f, e.Participant)
 	}
+	s.AddSeat(e.Participant)
+	s.RecordSide(e.Participant, side)
 
 	s.indexByID[e.Participant] = len(s.Members)
 	s.Members = append(s.Members, Member{
 		Participant: e.Participant, Ref: f.SealedText("ref", e.Ref), Name: f.SealedText("name", e.Name),
-		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, SideSource: sideSource,
 		Body: e.Body, SpeaksFor: strings.Join(e.SpeaksFor, " "), Since: f.Event.OccurredAt.AsTime(),
-		EnrolledThemselves: sourceKind(f.Actor, e.Participant) == OwnAnswer, Guest: e.Guest, EnrolledAt: f.Event.OccurredAt.AsTime(),
+		EnrolledThemselves: sourceKind(f.Actor, e.Participant) == person.OwnAnswer, Guest: e.Guest, EnrolledAt: f.Event.OccurredAt.AsTime(),
 	})
 }
 
@@ -186,7 +181,7 @@ func (s *State) declareCapacity(c *commandv1.DeclareCapacity, actor *eventv1.Act
 	}
 
 	member := s.Members[s.indexByID[c.Participant]]
-	if err := member.SideSource.checkMayReplace(sourceKind(actor, c.Participant)); err != nil {
+	if err := checkMayReplace(s.PersonOf(c.Participant).Side.Source, sourceKind(actor, c.Participant)); err != nil {
 		return nil, err
 	}
 
@@ -201,9 +196,21 @@ func (s *State) declareCapacity(c *commandv1.DeclareCapacity, actor *eventv1.Act
 	}
 
 	return &eventv1.CapacityDeclared{
-		Participant: c.Participant, Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment,
-		Body: organisationKind, SpeaksFor: represented,
+		Participant: s.answeringSeat(actor, c.Participant), Constituency: c.Constituency,
+		EmployedByDepartment: c.EmployedByDepartment, Body: organisationKind, SpeaksFor: represented,
 	}, nil
+}
+
+func (s *State) evolveSide(e *eventv1.CapacityDeclared, f decider.Fact) {
+	i, ok := s.indexByID[e.Participant]
+	if !ok {
+		return
+	}
+
+	s.Members[i].Body, s.Members[i].SpeaksFor = e.Body, strings.Join(e.SpeaksFor, " ")
+	s.RecordSide(e.Participant, person.Side{
+		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, Source: newSource(f, e.Participant),
+	})
 }
 
 // codePattern matches the codes that a department can define for its own stakeholder groups and privacy consents.

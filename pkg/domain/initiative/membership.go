@@ -50,8 +50,7 @@ func (s *State) IsFormer(participant string) bool {
 func (s *State) Former() (former []decision.FormerMember) {
 	for i := range s.Members {
 		member := &s.Members[i]
-		isDuplicate := s.mergedInto[member.Participant] != ""
-		if member.Ending.Ended() && !isDuplicate {
+		if member.Ending.Ended() && !s.isDuplicate(member.Participant) {
 			leftVoluntarily := member.Ending.How == eventv1.MembershipEnd_MEMBERSHIP_END_LEFT ||
 				member.Ending.How == eventv1.MembershipEnd_MEMBERSHIP_END_UNDATED // no one was removed
 			former = append(former, decision.FormerMember{

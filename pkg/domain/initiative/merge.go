@@ -3,7 +3,6 @@ package initiative
 import (
 	"cmp"
 	"maps"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -14,7 +13,7 @@ import (
 
 // This file merges two participants who turn out to be the same person, and undoes such merges
 // (docs/rules/ownership.md, section 8). The participant who was enrolled first is always kept, so that the facilitator
-// cannot choose whose vote counts. The events of the other participant are not changed.
+// cannot choose whose vote counts. Package person says which answers then hold.
 
 // participantPair holds two participant ids, ordered by enrolment so that it can serve as a map key.
 type participantPair struct{ first, second string }
@@ -31,15 +30,6 @@ func (s *State) EnrolledBefore(participant, other string) bool {
 	return s.indexByID[participant] < s.indexByID[other]
 }
 
-// CanonicalID returns the id under which a participant takes part. This is their own id, unless they were merged as a
-// duplicate into a participant who was enrolled earlier.
-func (s *State) CanonicalID(participant string) string {
-	return cmp.Or(s.canonicalIDs[participant], participant)
-}
-
-// Merged maps each duplicate participant id to the id that the person keeps. The caller must not modify the map.
-func (s *State) Merged() map[string]string { return s.canonicalIDs }
-
 // Split returns the participants who were split off again after being merged as duplicates. The map goes from the
 // participant id to the log sequence of the commit that undid the merge. The caller must not modify it.
 func (s *State) Split() map[string]uint64 { return s.unmergeSeqByID }
@@ -48,22 +38,11 @@ func (s *State) Split() map[string]uint64 { return s.unmergeSeqByID }
 // since then may come from either account.
 func (s *State) SharedSince(participant string) uint64 { return s.sharedSinceSeq[participant] }
 
-// IDsOf returns a person's canonical id, and then the ids that were merged into it.
-func (s *State) IDsOf(participant string) []string {
-	ids := []string{s.CanonicalID(participant)}
-	for _, duplicate := range slices.Sorted(maps.Keys(s.canonicalIDs)) {
-		if s.canonicalIDs[duplicate] == ids[0] {
-			ids = append(ids, duplicate)
-		}
-	}
-	return ids
-}
-
 // TwoPeople reports whether the participants a and b are confirmed to be two people, and not duplicates of one person.
 func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.orderedPair(a, b)] }
 
 // mergeParticipants merges the participant who was enrolled later into the other. Organisations cannot be merged.
-func (s *State) mergeParticipants(c *commandv1.MergeSeats) ([]proto.Message, error) {
+func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.With)); err != nil {
 		return nil, err
 	}
@@ -80,13 +59,15 @@ func (s *State) mergeParticipants(c *commandv1.MergeSeats) ([]proto.Message, err
 		return nil, decider.Refuse("initiative/merge-body")
 	}
 
-	merged := &eventv1.SeatsMerged{Participant: orderedIDs.second, Into: orderedIDs.first}
-	return append([]proto.Message{merged}, carriedRefusals(&later, &earlier)...), nil
+	return &eventv1.SeatsMerged{Participant: orderedIDs.second, Into: orderedIDs.first}, nil
 }
 
-func (s *State) splitParticipants(c *commandv1.SplitSeats) ([]proto.Message, error) {
-	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.From)); err != nil {
-		return nil, err
+// splitParticipants accepts an erased seat, because another person may have been merged with it by mistake.
+func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error) {
+	for _, participant := range []string{c.Participant, c.From} {
+		if _, isMember := s.LookUpMember(participant); !isMember {
+			return nil, decider.Refuse("initiative/not-enrolled", "participant", participant)
+		}
 	}
 
 	pair := s.orderedPair(c.Participant, c.From)
@@ -98,64 +79,37 @@ func (s *State) splitParticipants(c *commandv1.SplitSeats) ([]proto.Message, err
 		return nil, nil
 	}
 
-	facts := []proto.Message{&eventv1.SeatsSplit{Participant: pair.second, From: pair.first}}
-	if areMerged {
-		facts = append(facts, s.separatedConsents(pair.second)...)
-	}
-	return facts, nil
+	return &eventv1.SeatsSplit{Participant: pair.second, From: pair.first}, nil
 }
 
 func (s *State) evolveMerged(e *eventv1.SeatsMerged, f decider.Fact) {
-	s.lastSeatChange = seatChange{seq: f.Seq, duplicate: e.Participant}
-	s.noteAnswersBeforeMerge(e.Into)
-	s.noteAnswersBeforeMerge(e.Participant)
-
-	s.editMerges(func() {
-		s.mergedInto[e.Participant] = e.Into
-		s.sharedSinceSeq[e.Into] = cmp.Or(s.sharedSinceSeq[e.Into], f.Seq)
-		delete(s.differentPeople, s.orderedPair(e.Participant, e.Into))
-	})
+	s.lastMergeSeq = f.Seq
+	s.Link(e.Participant, e.Into)
+	s.sharedSinceSeq = with(s.sharedSinceSeq, e.Into, cmp.Or(s.sharedSinceSeq[e.Into], f.Seq))
+	s.differentPeople = with(s.differentPeople, s.orderedPair(e.Participant, e.Into), false)
 }
 
 func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
-	s.lastSeatChange = seatChange{seq: f.Seq, duplicate: e.Participant, isSplit: true}
-	first := s.CanonicalID(e.Participant)
+	s.lastMergeSeq = f.Seq
+	if s.isDuplicate(e.Participant) {
+		s.unmergeSeqByID = with(s.unmergeSeqByID, e.Participant, f.Seq)
+	}
+	s.Unlink(e.Participant)
 
-	s.editMerges(func() {
-		if s.mergedInto[e.Participant] != "" {
-			s.unmergeSeqByID[e.Participant] = f.Seq
-		}
-		delete(s.mergedInto, e.Participant)
-
-		// Turn off the facilitators' warning about the two similar names, unless an ordinary participant sent the
-		// command.
-		if f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_PARTICIPANT {
-			s.differentPeople[s.orderedPair(e.Participant, e.From)] = true
-		}
-	})
-
-	if wasMerged := first != e.Participant; wasMerged {
-		s.reassignRefusals(s.mustMember(first))
-		s.reassignRefusals(s.mustMember(e.Participant))
+	// Turn off the facilitators' warning about the two similar names, unless an ordinary participant sent the command.
+	if f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_PARTICIPANT {
+		s.differentPeople = with(s.differentPeople, s.orderedPair(e.Participant, e.From), true)
 	}
 }
 
-// editMerges first replaces the maps with copies, because other goroutines may be reading the previous state.
-func (s *State) editMerges(edit func()) {
-	s.mergedInto, s.unmergeSeqByID = maps.Clone(s.mergedInto), maps.Clone(s.unmergeSeqByID)
-	s.differentPeople, s.sharedSinceSeq = maps.Clone(s.differentPeople), maps.Clone(s.sharedSinceSeq)
-	if s.mergedInto == nil {
-		s.mergedInto, s.unmergeSeqByID = map[string]string{}, map[string]uint64{}
-		s.differentPeople, s.sharedSinceSeq = map[participantPair]bool{}, map[string]uint64{}
-	}
+func (s *State) isDuplicate(participant string) bool {
+	return s.CanonicalID(participant) != participant
+}
 
-	edit()
-
-	s.canonicalIDs = make(map[string]string, len(s.mergedInto))
-	for duplicateID, canonicalID := range s.mergedInto {
-		for s.mergedInto[canonicalID] != "" {
-			canonicalID = s.mergedInto[canonicalID]
-		}
-		s.canonicalIDs[duplicateID] = canonicalID
-	}
+// with returns a copy of a map with one more entry, because other goroutines may be reading the previous state.
+func with[Key comparable, Value any](entries map[Key]Value, key Key, value Value) map[Key]Value {
+	changed := make(map[Key]Value, len(entries)+1)
+	maps.Copy(changed, entries)
+	changed[key] = value
+	return changed
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/pkg/domain/initiative"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -30,26 +29,13 @@ func TestMergeSeats_KeepsTheFirst(t *testing.T) {
 	scenario(t).Given(opened, u1, ward).When(mergeTwo).Refused("initiative/merge-body")
 }
 
-func TestMergeSeats_KeepsTheDuplicatesRefusals(t *testing.T) {
-	t.Parallel()
-
-	name := func(participant string, given bool) *eventv1.ConsentStated {
-		return &eventv1.ConsentStated{Participant: participant, Consent: initiative.NameInMinutes, Given: given, Version: 3}
-	}
-	unasked := &eventv1.ConsentStated{Participant: "u2", Consent: initiative.WordsInMinutes, Unasked: true}
-
-	scenario(t).Given(opened, u1, u2, name("u2", false), unasked).When(mergeTwo).Then(mergedTwo, name("u1", false))
-	scenario(t).Given(opened, u1, u2, name("u2", false), name("u1", true)).When(mergeTwo).Then(mergedTwo, name("u1", false))
-	scenario(t).Given(opened, u1, u2, name("u1", false), name("u2", false)).When(mergeTwo).Then(mergedTwo)
-	scenario(t).Given(opened, u1, u2, name("u2", true)).When(mergeTwo).Then(mergedTwo)
-}
-
 func TestSplitSeats_UndoesAMerge(t *testing.T) {
 	t.Parallel()
 	scenario(t).Given(opened, u1, u2, mergedTwo).When(splitTwo).Then(splitAgain)
 	scenario(t).Given(opened, u1, u2, mergedTwo, splitAgain).When(splitTwo).Then()
 	scenario(t).Given(opened, u1, u2).When(splitTwo).Then(splitAgain) // two people of one name, who were never merged
 	scenario(t).Given(opened, u1, u2, mergedTwo, splitAgain).When(mergeTwo).Then(mergedTwo)
+	scenario(t).Given(opened, u1, u2, mergedTwo, &eventv1.ParticipantForgotten{Participant: "u1"}).When(splitTwo).Then(splitAgain)
 }
 
 func TestMergedParticipants_CountOnce(t *testing.T) {
@@ -74,17 +60,4 @@ func TestMergedParticipant_KeepsTheirTasks(t *testing.T) {
 	scenario(t).Given(opened, u1, u2, taken).When(done).Refused("initiative/task-of-another")
 	scenario(t).Given(opened, u1, u2, taken, mergedTwo).When(done).
 		Then(&eventv1.TaskEnded{Number: 1, End: taskDone, LeavesDecisionOpen: true})
-}
-
-func TestErasedFirstSeat_HidesTheDuplicatesWordsOnlyAfterANo(t *testing.T) {
-	t.Parallel()
-	for _, given := range []bool{true, false} {
-		answer := &eventv1.ConsentStated{Participant: "u1", Consent: initiative.WordsInMinutes, Given: given}
-		s := scenario(t).Given(opened, u1, u2, mergedTwo, answer, &eventv1.ParticipantForgotten{Participant: "u1"}).State()
-
-		hidesName, hidesWords := s.SaysNo("u2", initiative.NameInMinutes), s.SaysNo("u2", initiative.WordsInMinutes)
-		if !hidesName || hidesWords == given {
-			t.Errorf("consent %t: hides the name %t and the words %t, want true and %t", given, hidesName, hidesWords, !given)
-		}
-	}
 }

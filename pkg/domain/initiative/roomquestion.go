@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/person"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -20,11 +21,11 @@ var minutesConsents = []string{NameInMinutes, WordsInMinutes}
 // on one person's answers: it has all members who have not heard the question, or none if they have all answered.
 func (s *State) AwaitingRoomQuestion() map[string]bool {
 	hasNotHeard := func(m Member) bool {
-		isCurrent := !m.Forgotten && !m.Ending.Ended() && s.mergedInto[m.Participant] == ""
+		isCurrent := !m.Forgotten && !m.Ending.Ended() && !s.isDuplicate(m.Participant)
 		return isCurrent && m.OrganisationKind() == "" && !m.HeardRoomQuestion
 	}
 	isAnswerMissing := slices.ContainsFunc(s.Members, func(m Member) bool {
-		return hasNotHeard(m) && !m.Guest && slices.ContainsFunc(m.Consents, func(c Consent) bool {
+		return hasNotHeard(m) && !m.Guest && slices.ContainsFunc(s.PersonOf(m.Participant).Consents, func(c person.Consent) bool {
 			return c.Unasked && slices.Contains(minutesConsents, c.Code)
 		})
 	})
@@ -59,7 +60,7 @@ func (s *State) askRoom(c *commandv1.AskRoom, at *timestamppb.Timestamp) ([]*eve
 		for _, code := range minutesConsents {
 			answer := roomAnswer(c, participant)
 			answer.Participant, answer.Consent, answer.Version = member.Participant, code, ConsentsVersion
-			if member.takesFromRoom(answer, at.AsTime()) {
+			if takesFromRoom(s.PersonOf(member.Participant), answer, at.AsTime()) {
 				answers = append(answers, answer)
 			}
 		}
@@ -107,28 +108,27 @@ func roomAnswer(c *commandv1.AskRoom, participant string) *eventv1.ConsentStated
 
 // takesFromRoom reports whether an answer from the room counts. It fills a gap. Only a no replaces an answer: an
 // earlier yes that the member did not enter herself.
-func (m *Member) takesFromRoom(answer *eventv1.ConsentStated, at time.Time) bool {
-	i := m.consentIndex(answer.Consent)
-	if i < 0 {
-		return true // also silence, because a person without an entry is named
-	}
-
-	current := m.Consents[i]
+func takesFromRoom(respondent person.Person, answer *eventv1.ConsentStated, at time.Time) bool {
+	current, hasEntry := respondent.Consent(answer.Consent)
 	switch {
+	case !hasEntry:
+		return true // also silence, because a person without an entry is named
 	case answer.Unasked:
 		return false
 	case current.Unasked:
 		return true
 	}
-	return !answer.Given && current.Given && current.Source.Kind != OwnAnswer && !current.Source.At.After(at)
+	return !answer.Given && current.Given && current.Source.Kind != person.OwnAnswer && !current.Source.At.After(at)
 }
 
 // consentSource never makes an answer from the room a person's own, not even that of the facilitator who recorded it.
-func consentSource(f decider.Fact, answer *eventv1.ConsentStated) Source {
+func consentSource(f decider.Fact, answer *eventv1.ConsentStated) person.Source {
 	if answer.InRoom == eventv1.RoomAnswer_ROOM_ANSWER_UNSPECIFIED {
 		return newSource(f, answer.Participant)
 	}
-	return Source{Kind: EnteredAnswer, By: f.Actor.GetParticipant(), At: f.Event.OccurredAt.AsTime(), InRoom: answer.InRoom}
+	return person.Source{
+		Kind: person.EnteredAnswer, By: f.Actor.GetParticipant(), At: f.Event.OccurredAt.AsTime(), InRoom: answer.InRoom,
+	}
 }
 
 func (s *State) evolveRoomAsked(e *eventv1.RoomAsked) {

@@ -9,6 +9,7 @@ import (
 
 	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/person"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -70,7 +71,7 @@ func TestAPrivateAnswerReplacesTheRooms(t *testing.T) {
 	t.Parallel()
 
 	told := scenario(t).Given(opened, hannaListed, hannaHeard, decidertest.By(hanna, nameTold))
-	if got := told.State().Members[0].ConsentSource(initiative.NameInMinutes); got.Kind != initiative.EnteredAnswer ||
+	if got := told.State().PersonOf("hanna").Consents[0].Source; got.Kind != person.EnteredAnswer ||
 		got.InRoom != notObjected {
 		t.Errorf("source = %+v, want an entered answer of one who did not object", got)
 	}

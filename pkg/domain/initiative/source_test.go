@@ -8,6 +8,7 @@ import (
 
 	"tavolo/pkg/domain/decider/decidertest"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/person"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -40,7 +41,7 @@ func TestOwnSideOverrulesAnEnteredOne(t *testing.T) {
 	}
 
 	entered := scenario(t).Given(opened, hannaListed, decidertest.By(marta, hannasSide("user")))
-	if got := entered.State().Members[0].SideSource; got.Kind != initiative.EnteredAnswer || got.By != "marta" {
+	if got := entered.State().PersonOf("hanna").Side.Source; got.Kind != person.EnteredAnswer || got.By != "marta" {
 		t.Errorf("source = %+v, want an answer that marta entered", got)
 	}
 	for _, actor := range []*eventv1.Actor{marta, hannasCard, hanna} {
@@ -86,7 +87,8 @@ func TestPeopleAddedByNameAreNotAskedYet(t *testing.T) {
 	answered := withoutSide.Given(decidertest.By(marta, hannasName(false)))
 	var got []int
 	for _, step := range []decidertest.Scenario[initiative.State]{listed, withoutSide, answered} {
-		got = append(got, step.State().Members[0].OpenQuestions())
+		s := step.State()
+		got = append(got, s.OpenQuestions(&s.Members[0]))
 	}
 	if d := cmp.Diff([]int{2, 1, 0}, got); d != "" {
 		t.Errorf("OpenQuestions (-want +got):\n%s", d)

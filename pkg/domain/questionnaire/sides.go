@@ -48,7 +48,8 @@ func (s *State) countsOnlyShownSides(group *initiative.State) bool {
 			})
 		}
 
-		if couldAnswer && (!group.ShowsSide(member.Participant) || member.SideSource.At.After(s.ClosesAt)) {
+		statedAt := group.PersonOf(member.Participant).Side.Source.At
+		if couldAnswer && (!group.ShowsSide(member.Participant) || statedAt.After(s.ClosesAt)) {
 			return false
 		}
 	}

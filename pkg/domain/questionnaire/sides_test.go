@@ -11,6 +11,7 @@ import (
 
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/person"
 	"tavolo/pkg/domain/questionnaire"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -20,7 +21,7 @@ func groupOfTwo(secondShows bool) *initiative.State {
 	group := &initiative.State{}
 	for i, id := range []string{"first", "second"} {
 		initiative.Evolve(group, decider.Fact{Event: eventv1.NewEvent(nil, &eventv1.ParticipantEnrolled{Participant: id})})
-		group.Members[i].Consents = []initiative.Consent{{Code: initiative.CapacityBesideName, Given: i == 0 || secondShows}}
+		group.RecordConsent(id, person.Consent{Code: initiative.CapacityBesideName, Given: i == 0 || secondShows})
 	}
 	return group
 }
@@ -55,7 +56,7 @@ func TestWithoutSides_ResultsDependOnNoHiddenSide(t *testing.T) {
 		}
 
 		changed := groupOfTwo(true)
-		changed.Members[1].SideSource.At = mixed.ClosesAt.Add(time.Hour)
+		changed.RecordSide("second", person.Side{Source: person.Source{At: mixed.ClosesAt.Add(time.Hour)}})
 		if got := firstOnly(mixed.WithoutSides(changed)); len(got) > 0 && got[0].Constituencies != nil {
 			t.Errorf("%v: got %v, which counts a side that is no longer shown", breakdown, got)
 		}

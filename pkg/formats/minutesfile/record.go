@@ -85,9 +85,10 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 
 	shortIDs := r.shortIDs(decrypt)
 	for _, member := range r.Initiative.Members {
+		side := r.Initiative.CapacityOf(&member)
 		baseline.Members[shortIDs[member.Participant]] = Member{
-			Participant: member.Participant, Name: decrypt(member.Name), Constituency: Constituency(member.Constituency),
-			EmployedByDepartment: member.EmployedByDepartment,
+			Participant: member.Participant, Name: decrypt(member.Name), Constituency: Constituency(side.Constituency),
+			EmployedByDepartment: side.EmployedByDepartment,
 			Body:                 Body(member.OrganisationKind()), SpeaksFor: splitConstituencies(member.SpeaksFor),
 			Guest: member.Guest,
 			// A file that names an erased member must reach the ledger, which refuses it.
@@ -267,7 +268,7 @@ func (r *Record) sideAsElector(member initiative.Member) decision.Capacity {
 			return decision.StatedCapacity(elector)
 		}
 	}
-	return member.Capacity()
+	return r.Initiative.CapacityOf(&member)
 }
 
 func (r *Record) peopleInMinutes(includeUnclosed bool) (mentioned, disputants map[string]bool) {

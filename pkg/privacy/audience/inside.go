@@ -31,34 +31,6 @@ func (a Audience) Withholds(text decider.Words, group *initiative.State) bool {
 	}
 }
 
-// WithRefusalsOfFirstSeat gives a merged duplicate the person's refusals of her name and words, for code that reads a
-// member's consents without knowing the merges of group.
-func WithRefusalsOfFirstSeat(group *initiative.State, member initiative.Member) initiative.Member {
-	firstID := group.CanonicalID(member.Participant)
-	if firstID == member.Participant {
-		return member
-	}
-
-	refuse := func(code string) {
-		hasCode := func(consent initiative.Consent) bool { return consent.Code == code }
-		member.Consents = append(slices.DeleteFunc(slices.Clone(member.Consents), hasCode), initiative.Consent{Code: code})
-	}
-	if !member.SaysNo(initiative.NameInMinutes) && group.SaysNo(firstID, initiative.NameInMinutes) {
-		refuse(initiative.NameInMinutes)
-	}
-	isRefusingFirstSeat := func(m initiative.Member) bool { return m.Participant == firstID && hasRefusedWords(&m) }
-	if !hasRefusedWords(&member) && slices.ContainsFunc(group.Members, isRefusingFirstSeat) {
-		refuse(initiative.WordsInMinutes)
-	}
-	return member
-}
-
-// hasRefusedWords ignores an erasure, which hides only the name, because a note's sentence is the group's.
-func hasRefusedWords(member *initiative.Member) bool {
-	answers := initiative.Member{Consents: member.Consents}
-	return answers.SaysNo(initiative.WordsInMinutes)
-}
-
 // MarksErasures reports whether the reader gets placeholder.Erased for any text whose key or author is gone (see
 // WithErasureMarks). A MinutesFile does not, because importing it again would record the note. Outsiders' pages leave
 // out an empty text.
@@ -82,20 +54,20 @@ func (p Place) Privacy(group *initiative.State) func(participant string) markedt
 	}
 
 	needsConsent := p != Room
-	byID := map[string]markedtext.Privacy{}
-	for i := range group.Members {
-		m := &group.Members[i]
-		switch {
-		case hasRefusedWords(m):
-			byID[m.Participant] = markedtext.Withheld
-		case m.SaysNo(initiative.NameInMinutes), needsConsent && group.MinutesWithoutNames,
-			needsConsent && (m.Refuses(initiative.NameInMinutes) || m.Refuses(initiative.WordsInMinutes)):
-			byID[m.Participant] = markedtext.Anonymous
-		}
-	}
-
 	return func(participant string) markedtext.Privacy {
-		return max(byID[participant], byID[group.CanonicalID(participant)])
+		answers := group.PersonOf(participant)
+		lacksConsent := group.MinutesWithoutNames ||
+			answers.Refuses(initiative.NameInMinutes) || answers.Refuses(initiative.WordsInMinutes)
+
+		switch words, hasEntry := answers.Consent(initiative.WordsInMinutes); {
+		case !group.IsEnrolled(participant):
+			return markedtext.Named
+		case hasEntry && words.IsNo(): // an erasure hides only the name, because a note's sentence is the group's
+			return markedtext.Withheld
+		case answers.SaysNo(initiative.NameInMinutes), needsConsent && lacksConsent:
+			return markedtext.Anonymous
+		}
+		return markedtext.Named
 	}
 }
 

@@ -72,35 +72,6 @@ func TestConsentsDecideNamesInRoomAndMinutes(t *testing.T) {
 	}
 }
 
-func TestADuplicateGetsHerFirstSeatsRefusals(t *testing.T) {
-	type consents = []initiative.Consent
-	allowsBoth := consents{{Code: nameConsent, Given: true}, {Code: wordsConsent, Given: true}}
-	refusedBoth := consents{{Code: nameConsent, Version: 2}, {Code: wordsConsent, Version: 2}}
-	noName, noWords := initiative.Consent{Code: nameConsent}, initiative.Consent{Code: wordsConsent}
-
-	for name, test := range map[string]struct {
-		ofFirst   facts
-		own, want consents
-	}{
-		"only other members refuse":       {nil, allowsBoth, allowsBoth},
-		"she was not asked":               {facts{notAsked("first", nameConsent), notAsked("first", wordsConsent)}, allowsBoth, allowsBoth},
-		"she refuses her name":            {facts{refuses("first", nameConsent)}, allowsBoth, consents{allowsBoth[1], noName}},
-		"she refuses to be quoted":        {facts{refuses("first", wordsConsent)}, allowsBoth, consents{allowsBoth[0], noWords}},
-		"her erasure hides only the name": {facts{erased("first")}, allowsBoth, consents{allowsBoth[1], noName}},
-		"its own refusals stay as given":  {facts{refuses("first", nameConsent), refuses("first", wordsConsent)}, refusedBoth, refusedBoth},
-	} {
-		duplicate := initiative.Member{Participant: "second", Consents: append(consents{}, test.own...)}
-
-		got := audience.WithRefusalsOfFirstSeat(withTwoSeats(test.ofFirst), duplicate)
-		if d := cmp.Diff(test.want, got.Consents); d != "" {
-			t.Errorf("%s (-want +got):\n%s", name, d)
-		}
-		if d := cmp.Diff(test.own, duplicate.Consents); d != "" {
-			t.Errorf("%s: the caller's member has changed (-want +got):\n%s", name, d)
-		}
-	}
-}
-
 func TestOnlyAnErasureLeavesAMark(t *testing.T) {
 	group, ofErased := newGroup(erased("allows")), decider.Words{Of: "allows"}
 	onPage := func(place audience.Place) audience.Audience {

@@ -40,20 +40,11 @@ func drawNumber(participant string, draw uint32) uint32 {
 }
 
 // ResearchNumbers is Numbers for the people who said yes to research. group must be today's state, because a refusal
-// also covers the past. A person who joined twice stays out, under both pseudonyms, if they said no either time.
+// also covers the past.
 func ResearchNumbers(group *initiative.State) map[string]uint32 {
-	saidYes, saidNo := map[string]bool{}, map[string]bool{}
-	for i := range group.Members {
-		member := &group.Members[i]
-		saidYes[member.Participant] = member.Gives(initiative.Research)
-		if member.SaysNo(initiative.Research) {
-			saidNo[group.CanonicalID(member.Participant)] = true
-		}
-	}
-
 	numbers := Numbers(group)
 	maps.DeleteFunc(numbers, func(participant string, _ uint32) bool {
-		return !saidYes[participant] || saidNo[group.CanonicalID(participant)]
+		return !group.PersonOf(participant).Gives(initiative.Research)
 	})
 	return numbers
 }

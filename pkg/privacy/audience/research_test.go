@@ -28,7 +28,7 @@ func TestTodaysConsentDecidesWhoHasANumber(t *testing.T) {
 		"one agreed, and was erased":      {facts{agrees("allows", research), erased("allows")}, nil},
 		"a no under the first seat":       {facts{refuses("first", research), agrees("second", research)}, nil},
 		"a no under the second seat":      {facts{agrees("first", research), refuses("second", research)}, nil},
-		"no answer under the second seat": {facts{agrees("first", research), notAsked("second", research)}, []string{"first"}},
+		"no answer under the second seat": {facts{agrees("first", research), notAsked("second", research)}, []string{"first", "second"}},
 	} {
 		got := slices.Sorted(maps.Keys(audience.ResearchNumbers(withTwoSeats(test.facts))))
 		if d := cmp.Diff(test.want, got); d != "" {

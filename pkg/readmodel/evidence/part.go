@@ -209,11 +209,10 @@ type mergedID struct{ duplicate, first string }
 // OfInitiative extracts the facts about an initiative (a group) for the statistics and audit findings. These are its
 // members, and their reports of decisions taken outside Tavolo.
 func OfInitiative(a *aggregate.Aggregate) Part {
-	members := withSidesOfFirstSeats(a.Initiative)
-	groupFacts := &initiativeFacts{id: a.ID, findings: unloggedDecisionFindings(a), withSide: peopleWithSide(members)}
-	for _, m := range members {
+	groupFacts := &initiativeFacts{id: a.ID, findings: unloggedDecisionFindings(a), withSide: peopleWithSide(a.Initiative)}
+	for _, m := range a.Initiative.Members {
 		if !m.Guest {
-			groupFacts.members = append(groupFacts.members, classifyMember(m.Participant, m.Capacity()))
+			groupFacts.members = append(groupFacts.members, classifyMember(m.Participant, a.Initiative.CapacityOf(&m)))
 		}
 		if first := a.Initiative.CanonicalID(m.Participant); first != m.Participant {
 			groupFacts.merges = append(groupFacts.merges, mergedID{duplicate: m.Participant, first: first})

@@ -52,7 +52,7 @@ func TestMeetingOfAbsencesCountsNoAttendance(t *testing.T) {
 func TestDuplicateProposesForHerFirstSeatsSide(t *testing.T) {
 	t.Parallel()
 
-	for ownSide, want := range map[string]bool{"": true, "professional": false} {
+	for _, ownSide := range []string{"", "professional"} {
 		group := aggregate.New(aggregate.Key{Kind: aggregate.Initiative, ID: "g"})
 		for _, event := range decider.Events(nil,
 			&eventv1.InitiativeOpened{}, &eventv1.ParticipantEnrolled{Participant: "first", Constituency: role.User},
@@ -62,8 +62,8 @@ func TestDuplicateProposesForHerFirstSeatsSide(t *testing.T) {
 		}
 
 		facts := Assemble([]Part{OfInitiative(group), {item: &itemFacts{id: "g:i", proposer: "second"}}})
-		if got := facts.items[0].proposerIsUser.get(Strict); got != want {
-			t.Errorf("with the side %q, her item counts for service users: %t, want %t", ownSide, got, want)
+		if !facts.items[0].proposerIsUser.get(Strict) {
+			t.Errorf("with the side %q under the second seat, her item does not count for service users", ownSide)
 		}
 	}
 }

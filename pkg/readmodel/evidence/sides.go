@@ -10,25 +10,9 @@ import (
 
 // This file reports how far sides and attendance rest on a facilitator's word.
 
-// withSidesOfFirstSeats returns a group's members. A merged duplicate without a side has that of the person's first seat.
-func withSidesOfFirstSeats(group *initiative.State) []initiative.Member {
-	members := slices.Clone(group.Members)
-	for i := range members {
-		duplicate := &members[i]
-		firstID := group.CanonicalID(duplicate.Participant)
-		if firstID == duplicate.Participant || duplicate.Constituency != "" {
-			continue
-		}
-
-		first := members[slices.IndexFunc(members, func(m initiative.Member) bool { return m.Participant == firstID })]
-		duplicate.Constituency, duplicate.EmployedByDepartment = first.Constituency, first.EmployedByDepartment
-	}
-	return members
-}
-
-func peopleWithSide(members []initiative.Member) (participants []string) {
-	for _, member := range members {
-		if member.Constituency != "" && member.OrganisationKind() == "" {
+func peopleWithSide(group *initiative.State) (participants []string) {
+	for _, member := range group.Members {
+		if group.PersonOf(member.Participant).Side.Constituency != "" && member.OrganisationKind() == "" {
 			participants = append(participants, member.Participant)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
+	answers "tavolo/pkg/domain/person"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -26,9 +27,11 @@ type scene struct {
 }
 
 func newScene() *scene {
-	group := &initiative.State{Members: []initiative.Member{
-		{Participant: "luca", Constituency: "professional"}, {Participant: "ada", Constituency: "user"},
-	}}
+	group := &initiative.State{Members: []initiative.Member{{Participant: "luca"}, {Participant: "ada"}}}
+	for id, side := range map[string]string{"luca": "professional", "ada": "user"} {
+		group.AddSeat(id)
+		group.RecordSide(id, answers.Side{Constituency: side})
+	}
 	meeting := &session.State{OpenedAt: noon.Add(-time.Hour), Seats: []session.Seat{{Participant: "luca"}, {Participant: "ada"}}}
 	decisions := []Decision{{
 		Meeting: meeting, Vote: &decision.State{OpenedAt: noon, ClosedAt: noon, Item: "garden"},
@@ -118,9 +121,9 @@ func TestOf(t *testing.T) {
 		"joined later":      {func(s *scene) { s.unlist(); s.ada.Since = noon.Add(time.Hour) }, ""},
 		"imported later":    {func(s *scene) { s.excuse(); s.ada.Since = noon.Add(time.Hour) }, "0/1 absent:none:not_at_meeting"},
 		"another side then": {func(s *scene) { s.seat.Constituency = "family" }, ""},
-		"employed":          {func(s *scene) { s.ada.EmployedByDepartment = true }, ""},
+		"employed":          {func(s *scene) { s.declare("user", true) }, ""},
 		"no consent":        {func(s *scene) { delete(s.numbers, "ada") }, "incomplete"},
-		"side unknown":      {func(s *scene) { s.ada.Constituency = "" }, "incomplete"},
+		"side unknown":      {func(s *scene) { s.declare("", false) }, "incomplete"},
 		"left between two decisions": {func(s *scene) {
 			s.ada.Ending.At = noon.Add(time.Hour)
 			later := Decision{Meeting: s.Meeting, Vote: &decision.State{ClosedAt: noon.AddDate(0, 0, 1)}, IsQuestioned: true}
@@ -135,12 +138,17 @@ func TestOf(t *testing.T) {
 	}
 }
 
+func (s *scene) declare(side string, isEmployed bool) {
+	s.record.Group.RecordSide("ada", answers.Side{Constituency: side, EmployedByDepartment: isEmployed})
+}
+
 func TestOwn_AddsProposalAndApologies(t *testing.T) {
 	t.Parallel()
 
 	s := newScene()
 	s.excuse()
-	s.IsQuestioned, s.ada.Constituency = true, "family"
+	s.IsQuestioned = true
+	s.declare("family", false)
 	got := describe(Own(s.record, "ada", []string{"garden"}), false)
 	if want := "0/1 absent:none:not_at_meeting proposed excused"; got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -19,6 +19,7 @@ import (
 // person is what a Record says about one member, under all ids of one who joined twice.
 type person struct {
 	*initiative.Member
+	side       decision.Capacity
 	spans      []initiative.Span
 	seats      map[*session.State]*session.Seat
 	electors   map[*Decision]*eventv1.Elector
@@ -32,7 +33,7 @@ func (r Record) people() (people []*person) {
 		member := &r.Group.Members[i]
 		if !member.Guest && r.Group.CanonicalID(member.Participant) == member.Participant {
 			byID[member.Participant] = &person{
-				Member: member, spans: member.Spans(), seats: map[*session.State]*session.Seat{},
+				Member: member, side: r.Group.CapacityOf(member), spans: member.Spans(), seats: map[*session.State]*session.Seat{},
 				electors: map[*Decision]*eventv1.Elector{}, judgements: map[*Decision]*apiv1.Judgement{},
 			}
 			people = append(people, byID[member.Participant])
@@ -107,7 +108,8 @@ func (p *person) attended(meeting *session.State) bool {
 
 // isAttendanceUnknown reports whether the person may be among those whom the minutes do not name.
 func (p *person) isAttendanceUnknown(meeting *session.State) bool {
-	return p.seats[meeting] == nil && (len(meeting.Seats) == 0 || meeting.Unnamed[""]+meeting.Unnamed[p.Constituency] > 0)
+	unnamed := meeting.Unnamed[""] + meeting.Unnamed[p.side.Constituency]
+	return p.seats[meeting] == nil && (len(meeting.Seats) == 0 || unnamed > 0)
 }
 
 func (p *person) belongedAt(d *Decision) bool {
@@ -140,7 +142,7 @@ func (p *person) sideIn(d *Decision) decision.Capacity {
 	}
 
 	if nearest == nil {
-		return p.Capacity()
+		return p.side
 	}
 	return p.seats[nearest].Capacity
 }

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -167,6 +168,11 @@ func (c Caller) ManagesScope(scope *feedv1.FeedScope) bool {
 // joins twice and the two participants are merged, the first id stays and the second id is retired.
 func (c Caller) FormerParticipantIn(target InitiativeRef) string {
 	return c.MembershipIn(target).GetSecond()
+}
+
+// SeatIn returns the participant id with which the caller joined an initiative, whatever was merged since.
+func (c Caller) SeatIn(target InitiativeRef) string {
+	return cmp.Or(c.FormerParticipantIn(target), c.ParticipantIn(target))
 }
 
 // MembershipIn returns the caller's membership in an initiative, or nil.

@@ -63,7 +63,7 @@ func (r *Request) Reader() Reader {
 
 	return Reader{
 		Audience: accessLevel, caller: caller, participant: r.Participant(),
-		withholdsSecrets: caller.WithholdsSecrets(r.Target()),
+		withholdsSecrets: caller.MissesSecrets(r.Target()),
 	}
 }
 

@@ -95,6 +95,13 @@ func (r *Request) WithholdSecrets(
 	hides := func(parts ...string) bool {
 		return caller.WithholdsSecrets(target) && !isEntered(caller.secretName(target, parts...))
 	}
+	hidesAnswer := func(source *apiv1.AnswerSource, parts ...string) bool {
+		isOfSilentSeat := source.GetOfMergedSeat() && caller.MembershipIn(target).GetSecondWithheld()
+		if isOfSilentSeat {
+			return !isEntered(caller.secretName(target, parts...))
+		}
+		return isSecretAnswer(source) && hides(parts...)
+	}
 	// An answer does not say which of two merged participants gave it.
 	withholdAnswer := func(group InitiativeRef, agreement *apiv1.OwnAgreement) {
 		if caller.MissesSecrets(group) && !isEntered(caller.secretName(group, "agreement", agreement.Decision)) {
@@ -106,7 +113,7 @@ func (r *Request) WithholdSecrets(
 	case *apiv1.InitiativeView:
 		for _, row := range view.Participants {
 			if ownRow != nil && row.Participant == ownRow.Participant {
-				restoreOwnRow(row, ownRow, hides)
+				restoreOwnRow(row, ownRow, hidesAnswer)
 			}
 		}
 	case *apiv1.GetOwnBallotsResponse:
@@ -145,26 +152,25 @@ func (r *Request) WithholdSecrets(
 // NeedsOwnRow reports whether WithholdSecrets needs the caller's unredacted row for a response.
 func (r *Request) NeedsOwnRow(response proto.Message) bool {
 	_, isGroup := response.(*apiv1.InitiativeView)
-	return isGroup && r.sender.WithholdsSecrets(r.Target()) && !r.Reader().Facilitates
+	return isGroup && r.sender.MissesSecrets(r.Target()) && !r.Reader().Facilitates
 }
 
 // restoreOwnRow adds to the row that other members read which questions the caller has answered, and the answers that
 // the device may read. These include what another person recorded, because a member without a phone checks it by card.
-func restoreOwnRow(row, own *apiv1.ParticipantView, hides func(parts ...string) bool) {
+func restoreOwnRow(row, own *apiv1.ParticipantView, hides func(source *apiv1.AnswerSource, parts ...string) bool) {
 	row.SideSource, row.ConsentSources, row.OpenQuestions = own.SideSource, own.ConsentSources, own.OpenQuestions
 	row.Name, row.MembershipEnd = own.Name, own.MembershipEnd
 
 	showsSide := HasConsent(own.Consents, initiative.CapacityBesideName, true)
-	if isSecretAnswer(own.SideSource) && !showsSide && hides(SideAnswer) {
+	if !showsSide && hides(own.SideSource, SideAnswer) {
 		row.Withheld = append(row.Withheld, SideAnswer)
 	} else {
 		row.Constituency, row.EmployedByDepartment = own.Constituency, own.EmployedByDepartment
 	}
 
 	for _, consent := range own.Consents {
-		isVisible := consent.Unasked || !isSecretAnswer(own.ConsentSources[consent.Consent]) ||
-			consent.Consent == initiative.CapacityBesideName && showsSide
-		if isVisible || !hides("consent", consent.Consent) {
+		isVisible := consent.Unasked || (consent.Consent == initiative.CapacityBesideName && showsSide)
+		if isVisible || !hides(own.ConsentSources[consent.Consent], "consent", consent.Consent) {
 			row.Consents = append(row.Consents, consent)
 		} else {
 			row.Withheld = append(row.Withheld, consent.Consent)

@@ -147,6 +147,13 @@ func (fl *Files) collectSeats(ctx context.Context, membership *apiv1.Membership,
 
 	own := cmp.Or(membership.Second, membership.Participant)
 	data, err := fl.collectGroupData(ctx, membership, own, remainingBytes)
+	hasSideOfSilentSeat := slices.ContainsFunc(group.Participants, func(row *apiv1.ParticipantView) bool {
+		return row.Participant == own && row.SideSource.GetOfMergedSeat() && membership.SecondWithheld
+	})
+	if err == nil && hasSideOfSilentSeat { // her attendance and her votes repeat that side
+		data.WithholdSecrets()
+	}
+
 	for _, seat := range access.SeatsOf(group, membership.Participant) {
 		if seat == own || err != nil {
 			continue

@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"slices"
 
 	"tavolo/pkg/bus/call/apipath"
 	"tavolo/pkg/bus/call/peoplecall"
@@ -25,7 +26,18 @@ func (api *API) requestOwnErasure(
 func (api *API) cancelOwnErasure(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.StayRequest,
 ) (*apiv1.MeView, error) {
-	return api.changeAccount(ctx, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
+	stay, err := api.CallPeople(ctx, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
+	if err != nil {
+		return nil, err
+	}
+
+	for _, seat := range stay.MergedSeats {
+		target := access.InitiativeRef{Workspace: seat.Workspace, Initiative: seat.Initiative}
+		if err := api.splitFromAll(ctx, target, participantActor(seat.Participant), seat.Participant); err != nil {
+			return nil, err
+		}
+	}
+	return api.getMe(ctx, access.FromContext(ctx), nil)
 }
 
 // The caller must administer the workspace; facilitating the group is not enough.
@@ -78,5 +90,21 @@ func (api *API) cancelErasure(
 	if !reqCtx.AdministersWorkspace(req.Workspace) {
 		return nil, access.NotPermitted(apipath.AccountServiceCancelErasure)
 	}
-	return api.CallPeople(ctx, peoplecall.CancelOthersErasure, req)
+
+	list := &apiv1.ListErasuresRequest{Workspace: req.Workspace, Initiative: req.Initiative}
+	planned, err := api.CallPeople(ctx, peoplecall.ListErasures, list)
+	if err != nil {
+		return nil, err
+	}
+
+	i := slices.IndexFunc(planned.Erasures, func(erasure *apiv1.PlannedErasure) bool { return erasure.Id == req.Id })
+	if i < 0 || !planned.Erasures[i].Merged {
+		return api.CallPeople(ctx, peoplecall.CancelOthersErasure, req)
+	}
+
+	target := access.InitiativeRef{Workspace: req.Workspace, Initiative: req.Initiative}
+	if err := api.splitFromAll(ctx, target, reqCtx.Actor(target), planned.Erasures[i].Participant); err != nil {
+		return nil, err
+	}
+	return api.CallPeople(ctx, peoplecall.ListErasures, list)
 }

@@ -100,13 +100,43 @@ func (api *API) splitParticipants(
 		return nil, decider.Refuse("gateway/for-oneself")
 	}
 
-	cmd := newCommand(ctx, reqCtx.Actor(target))
+	return &apiv1.MergeSeatsResponse{}, api.split(ctx, target, reqCtx.Actor(target), group, req.Participant, req.From)
+}
+
+func (api *API) split(
+	ctx context.Context, target access.InitiativeRef, actor *eventv1.Actor, group *apiv1.InitiativeView,
+	participant, from string,
+) error {
+	cmd := newCommand(ctx, actor)
 	cmd.Of = &commandv1.Command_SplitSeats{SplitSeats: &commandv1.SplitSeats{
-		Workspace: target.Workspace, Initiative: target.Initiative, Participant: req.Participant, From: req.From,
+		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant, From: from,
 		Sessions: unapprovedSessions(group),
 	}}
+	return api.recordMerges(ctx, target, cmd, nil)
+}
 
-	return &apiv1.MergeSeatsResponse{}, api.recordMerges(ctx, target, cmd, nil)
+// splitFromAll undoes every merge of one seat.
+func (api *API) splitFromAll(ctx context.Context, target access.InitiativeRef, actor *eventv1.Actor, seat string) error {
+	for {
+		group, err := api.queryGroup(ctx, target)
+		if err != nil {
+			return err
+		}
+
+		other := findParticipant(group, seat).GetMergedInto()
+		for _, participant := range group.Participants {
+			if participant.MergedInto == seat {
+				other = participant.Participant
+			}
+		}
+		if other == "" {
+			return nil
+		}
+
+		if err := api.split(ctx, target, actor, group, seat, other); err != nil {
+			return err
+		}
+	}
 }
 
 // recordMerges records cmd, which merges or splits two participants. It then sends the initiative's updated list of

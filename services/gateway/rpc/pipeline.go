@@ -110,6 +110,10 @@ func (api *API) sendCommand(
 	if method.byEvaluator {
 		cmd.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_EVALUATOR}
 	}
+	switch req.Message.(type) {
+	case *commandv1.DeclareCapacity, *commandv1.StateConsents:
+		cmd.Actor.Seat = req.Caller.SeatIn(req.Target())
+	}
 	cmd.ProtoReflect().Set(method.commandField, protoreflect.ValueOfMessage(req.Message.ProtoReflect()))
 
 	workspace, _, err := aggregate.TargetOf(cmd) // also rejects ids that are unsafe in a NATS subject

@@ -40,7 +40,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
     ManagementView: "linkHash links",
     Membership: "second unconfirmed endsAt secretsWithheld secondWithheld",
     MeView: `formerMemberships shared people empty hasWayBack newDevices askedBack mergedSeats
-      forgottenBecause forgottenUnused login blindVotes demo card admitted admissions signedOut
+      forgottenBecause forgottenUnused forgottenSeat login blindVotes demo card admitted admissions signedOut
       handover endedEvaluations`,
   },
   "A field that the copy keeps says as much as the notebook needs.": {

@@ -236,6 +236,9 @@ type MeView struct {
 	// The deletion was scheduled because this person has not used Tavolo for the department's retention period. Any use
 	// of Tavolo cancels it.
 	ForgottenUnused bool `protobuf:"varint,200,opt,name=forgotten_unused,json=forgottenUnused,proto3" json:"forgotten_unused,omitempty"`
+	// Only one of this person's seats will be deleted, because it is merged with that of a person who will be erased.
+	// Stay undoes that merge.
+	ForgottenSeat bool `protobuf:"varint,201,opt,name=forgotten_seat,json=forgottenSeat,proto3" json:"forgotten_seat,omitempty"`
 	// The department's own login. Absent: there is none.
 	Login *LoginView `protobuf:"bytes,210,opt,name=login,proto3" json:"login,omitempty"`
 	// This server offers blind votes.
@@ -392,6 +395,13 @@ func (x *MeView) GetForgottenBecause() string {
 func (x *MeView) GetForgottenUnused() bool {
 	if x != nil {
 		return x.ForgottenUnused
+	}
+	return false
+}
+
+func (x *MeView) GetForgottenSeat() bool {
+	if x != nil {
+		return x.ForgottenSeat
 	}
 	return false
 }
@@ -4003,7 +4013,7 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
 	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1btavolo/api/v1/erasure.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/readers.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
-	"\fGetMeRequest\"\x91\t\n" +
+	"\fGetMeRequest\"\xb9\t\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12;\n" +
@@ -4022,7 +4032,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\fmerged_seats\x18\x8c\x01 \x03(\v2\x19.tavolo.api.v1.MergedSeatR\vmergedSeats\x12>\n" +
 	"\fforgotten_at\x18\xa0\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vforgottenAt\x12,\n" +
 	"\x11forgotten_because\x18\xa1\x01 \x01(\tR\x10forgottenBecause\x12*\n" +
-	"\x10forgotten_unused\x18\xc8\x01 \x01(\bR\x0fforgottenUnused\x12/\n" +
+	"\x10forgotten_unused\x18\xc8\x01 \x01(\bR\x0fforgottenUnused\x12&\n" +
+	"\x0eforgotten_seat\x18\xc9\x01 \x01(\bR\rforgottenSeat\x12/\n" +
 	"\x05login\x18\xd2\x01 \x01(\v2\x18.tavolo.api.v1.LoginViewR\x05login\x12 \n" +
 	"\vblind_votes\x18\xdc\x01 \x01(\bR\n" +
 	"blindVotes\x12\x13\n" +

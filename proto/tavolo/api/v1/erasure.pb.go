@@ -137,7 +137,9 @@ type PlannedErasure struct {
 	// An administrator or the operator requested it, so CancelErasure can cancel it.
 	Cancellable bool `protobuf:"varint,4,opt,name=cancellable,proto3" json:"cancellable,omitempty"`
 	// The person has not used Tavolo for the department's retention period.
-	Unused        bool `protobuf:"varint,5,opt,name=unused,proto3" json:"unused,omitempty"`
+	Unused bool `protobuf:"varint,5,opt,name=unused,proto3" json:"unused,omitempty"`
+	// The seat is merged with that of a person who will be erased. Its account stays, and CancelErasure undoes the merge.
+	Merged        bool `protobuf:"varint,6,opt,name=merged,proto3" json:"merged,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -203,6 +205,13 @@ func (x *PlannedErasure) GetCancellable() bool {
 func (x *PlannedErasure) GetUnused() bool {
 	if x != nil {
 		return x.Unused
+	}
+	return false
+}
+
+func (x *PlannedErasure) GetMerged() bool {
+	if x != nil {
+		return x.Merged
 	}
 	return false
 }
@@ -282,13 +291,14 @@ const file_tavolo_api_v1_erasure_proto_rawDesc = "" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\"Q\n" +
 	"\x14ListErasuresResponse\x129\n" +
-	"\berasures\x18\x01 \x03(\v2\x1d.tavolo.api.v1.PlannedErasureR\berasures\"\xaf\x01\n" +
+	"\berasures\x18\x01 \x03(\v2\x1d.tavolo.api.v1.PlannedErasureR\berasures\"\xc7\x01\n" +
 	"\x0ePlannedErasure\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x121\n" +
 	"\x06due_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x05dueAt\x12 \n" +
 	"\vcancellable\x18\x04 \x01(\bR\vcancellable\x12\x16\n" +
-	"\x06unused\x18\x05 \x01(\bR\x06unused\"d\n" +
+	"\x06unused\x18\x05 \x01(\bR\x06unused\x12\x16\n" +
+	"\x06merged\x18\x06 \x01(\bR\x06merged\"d\n" +
 	"\x14CancelErasureRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

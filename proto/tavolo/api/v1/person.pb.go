@@ -39,7 +39,9 @@ type AnswerSource struct {
 	// When the answer was recorded.
 	At *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=at,proto3" json:"at,omitempty"`
 	// How the question to the room gave the answer. Unset: it was given in private.
-	InRoom        v1.RoomAnswer `protobuf:"varint,920,opt,name=in_room,json=inRoom,proto3,enum=tavolo.event.v1.RoomAnswer" json:"in_room,omitempty"`
+	InRoom v1.RoomAnswer `protobuf:"varint,920,opt,name=in_room,json=inRoom,proto3,enum=tavolo.event.v1.RoomAnswer" json:"in_room,omitempty"`
+	// The answer comes from a seat that was merged into this participant.
+	OfMergedSeat  bool `protobuf:"varint,921,opt,name=of_merged_seat,json=ofMergedSeat,proto3" json:"of_merged_seat,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -114,6 +116,13 @@ func (x *AnswerSource) GetInRoom() v1.RoomAnswer {
 		return x.InRoom
 	}
 	return v1.RoomAnswer(0)
+}
+
+func (x *AnswerSource) GetOfMergedSeat() bool {
+	if x != nil {
+		return x.OfMergedSeat
+	}
+	return false
 }
 
 // AttendanceCorrection is a change of the attendance list after the session was closed.
@@ -339,7 +348,7 @@ var File_tavolo_api_v1_person_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_person_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/person.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a tavolo/event/v1/initiative.proto\"\xd5\x01\n" +
+	"\x1atavolo/api/v1/person.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a tavolo/event/v1/initiative.proto\"\xfc\x01\n" +
 	"\fAnswerSource\x12\x10\n" +
 	"\x03own\x18\x01 \x01(\bR\x03own\x12\x18\n" +
 	"\aentered\x18\x02 \x01(\bR\aentered\x12\x1d\n" +
@@ -347,7 +356,8 @@ const file_tavolo_api_v1_person_proto_rawDesc = "" +
 	"entered_by\x18\x03 \x01(\tR\tenteredBy\x12\x17\n" +
 	"\aby_card\x18\x04 \x01(\bR\x06byCard\x12*\n" +
 	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x125\n" +
-	"\ain_room\x18\x98\a \x01(\x0e2\x1b.tavolo.event.v1.RoomAnswerR\x06inRoom\"\xcc\x01\n" +
+	"\ain_room\x18\x98\a \x01(\x0e2\x1b.tavolo.event.v1.RoomAnswerR\x06inRoom\x12%\n" +
+	"\x0eof_merged_seat\x18\x99\a \x01(\bR\fofMergedSeat\"\xcc\x01\n" +
 	"\x14AttendanceCorrection\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x18\n" +
 	"\apresent\x18\x02 \x01(\bR\apresent\x12\x0e\n" +

@@ -253,7 +253,10 @@ type Actor struct {
 	// Id of the token with which a program sent the command. Empty: it was not a program with a token of its own.
 	Token string `protobuf:"bytes,3,opt,name=token,proto3" json:"token,omitempty"`
 	// The participant was signed in with a personal card, whose words the facilitator who printed it knows too.
-	ByCard        bool `protobuf:"varint,120,opt,name=by_card,json=byCard,proto3" json:"by_card,omitempty"`
+	ByCard bool `protobuf:"varint,120,opt,name=by_card,json=byCard,proto3" json:"by_card,omitempty"`
+	// Only with a side or consents: the pseudonym with which the participant joined. It differs from `participant` if
+	// that seat is merged into an earlier one. Empty up to version 2.0.0.
+	Seat          string `protobuf:"bytes,121,opt,name=seat,proto3" json:"seat,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -314,6 +317,13 @@ func (x *Actor) GetByCard() bool {
 		return x.ByCard
 	}
 	return false
+}
+
+func (x *Actor) GetSeat() string {
+	if x != nil {
+		return x.Seat
+	}
+	return ""
 }
 
 // Event is one fact. Readers stop at an event that they do not know, because skipping it could give a wrong state.
@@ -3742,12 +3752,13 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	" \x03(\v2\x16.tavolo.event.v1.EventR\x06events\x12\x16\n" +
 	"\x06method\x18\v \x01(\rR\x06method\x12\x1d\n" +
 	"\n" +
-	"feed_rules\x18\f \x01(\rR\tfeedRules\"\x8f\x01\n" +
+	"feed_rules\x18\f \x01(\rR\tfeedRules\"\xa3\x01\n" +
 	"\x05Actor\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\x8dv\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\x12\x12\n" +
+	"\x04seat\x18y \x01(\tR\x04seat\"\x8dv\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +

@@ -3332,9 +3332,11 @@ func (x *StayRequest) GetAccount() string {
 	return ""
 }
 
-// StayResponse is empty.
+// StayResponse says what the gateway must still do.
 type StayResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The account's seats that another person's erasure covers until they are split from hers.
+	MergedSeats   []*Seat `protobuf:"bytes,1,rep,name=merged_seats,json=mergedSeats,proto3" json:"merged_seats,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3367,6 +3369,13 @@ func (x *StayResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use StayResponse.ProtoReflect.Descriptor instead.
 func (*StayResponse) Descriptor() ([]byte, []int) {
 	return file_tavolo_people_v1_accounts_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *StayResponse) GetMergedSeats() []*Seat {
+	if x != nil {
+		return x.MergedSeats
+	}
+	return nil
 }
 
 // LeavingRequest asks for the people whose data must be deleted now. From then on the deletion cannot be cancelled,
@@ -4057,8 +4066,9 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x13AskToForgetResponse\x121\n" +
 	"\x06due_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05dueAt\"'\n" +
 	"\vStayRequest\x12\x18\n" +
-	"\aaccount\x18\x01 \x01(\tR\aaccount\"\x0e\n" +
-	"\fStayResponse\"\x10\n" +
+	"\aaccount\x18\x01 \x01(\tR\aaccount\"I\n" +
+	"\fStayResponse\x129\n" +
+	"\fmerged_seats\x18\x01 \x03(\v2\x16.tavolo.people.v1.SeatR\vmergedSeats\"\x10\n" +
 	"\x0eLeavingRequest\"D\n" +
 	"\x0fLeavingResponse\x121\n" +
 	"\x06people\x18\x01 \x03(\v2\x19.tavolo.people.v1.LeavingR\x06people\"\xbc\x01\n" +
@@ -4209,16 +4219,17 @@ var file_tavolo_people_v1_accounts_proto_depIdxs = []int32{
 	76, // 25: tavolo.people.v1.NewsRequest.ask:type_name -> tavolo.api.v1.AskForNewsRequest
 	77, // 26: tavolo.people.v1.AskToForgetRequest.actor:type_name -> tavolo.event.v1.Actor
 	70, // 27: tavolo.people.v1.AskToForgetResponse.due_at:type_name -> google.protobuf.Timestamp
-	57, // 28: tavolo.people.v1.LeavingResponse.people:type_name -> tavolo.people.v1.Leaving
-	60, // 29: tavolo.people.v1.Leaving.seats:type_name -> tavolo.people.v1.Seat
-	77, // 30: tavolo.people.v1.Leaving.actor:type_name -> tavolo.event.v1.Actor
-	60, // 31: tavolo.people.v1.UnusedRequest.seats:type_name -> tavolo.people.v1.Seat
-	70, // 32: tavolo.people.v1.UnusedRequest.since:type_name -> google.protobuf.Timestamp
-	33, // [33:33] is the sub-list for method output_type
-	33, // [33:33] is the sub-list for method input_type
-	33, // [33:33] is the sub-list for extension type_name
-	33, // [33:33] is the sub-list for extension extendee
-	0,  // [0:33] is the sub-list for field type_name
+	60, // 28: tavolo.people.v1.StayResponse.merged_seats:type_name -> tavolo.people.v1.Seat
+	57, // 29: tavolo.people.v1.LeavingResponse.people:type_name -> tavolo.people.v1.Leaving
+	60, // 30: tavolo.people.v1.Leaving.seats:type_name -> tavolo.people.v1.Seat
+	77, // 31: tavolo.people.v1.Leaving.actor:type_name -> tavolo.event.v1.Actor
+	60, // 32: tavolo.people.v1.UnusedRequest.seats:type_name -> tavolo.people.v1.Seat
+	70, // 33: tavolo.people.v1.UnusedRequest.since:type_name -> google.protobuf.Timestamp
+	34, // [34:34] is the sub-list for method output_type
+	34, // [34:34] is the sub-list for method input_type
+	34, // [34:34] is the sub-list for extension type_name
+	34, // [34:34] is the sub-list for extension extendee
+	0,  // [0:34] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_people_v1_accounts_proto_init() }

@@ -111,10 +111,22 @@ func (tx *Tx) SignOut(device, account string) error {
 }
 
 // OnProbation is an SQL condition on the table device. A device on which a facilitator's word or a personal card signed
-// a person in has limited rights for a day, or until the person approves it. Bind the Unix time LimitedRightsFor ago.
-var OnProbation = fmt.Sprintf(`EXISTS (SELECT 1 FROM returned
-	WHERE returned.device = device.id AND returned.account = device.account AND how IN (%d, %d) AND NOT known
-		AND created > ?)`, apiv1.Returned_RETURNED_CONFIRMED, apiv1.Returned_RETURNED_BY_CARD)
+// a person in has limited rights for a day, or until the person approves it. A merge with the seat of another device
+// starts that day again. Bind the Unix time LimitedRightsFor ago.
+var OnProbation = fmt.Sprintf(`(max(
+	coalesce((SELECT created FROM returned
+		WHERE returned.device = device.id AND returned.account = device.account AND how IN (%d, %d) AND NOT known), 0),
+	coalesce((`+lastMergeOfAdmittedDevice+`), 0)) > ?)`, apiv1.Returned_RETURNED_CONFIRMED, apiv1.Returned_RETURNED_BY_CARD)
+
+const lastMergeOfAdmittedDevice = `SELECT max(pair.created) FROM admitted
+	JOIN membership AS own ON own.account = admitted.account
+	LEFT JOIN merged AS own_merge USING (workspace, initiative, participant)
+	JOIN merged AS pair ON pair.workspace = own.workspace AND pair.initiative = own.initiative
+		AND pair.first = coalesce(own_merge.first, own.participant)
+	JOIN membership AS other ON other.workspace = own.workspace AND other.initiative = own.initiative
+		AND other.participant IN (pair.first, pair.participant) AND other.account <> own.account
+	WHERE admitted.account = device.account AND holder = '` + devicePrefix + `' || device.id
+		AND EXISTS (SELECT 1 FROM device_person WHERE device_person.account = other.account)`
 
 // HoldsCard is an SQL condition on the table device. A device that was signed in with a personal card has limited rights
 // until the person replaces the card's words, because the facilitator who printed them could use them too.

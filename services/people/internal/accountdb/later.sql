@@ -164,8 +164,8 @@ CREATE INDEX IF NOT EXISTS invitation_place_by_workspace ON invitation_place (wo
 -- Planned erasures (leaving), the last use of devices that have expired while their owners are still active (used), and
 -- the state of the check for clock jumps (calendar).
 CREATE TABLE IF NOT EXISTS leaving (
-	id          TEXT PRIMARY KEY,     -- UUIDv7
-	account     TEXT NOT NULL,        -- '': of a seat that nobody has an account for
+	id          TEXT PRIMARY KEY,     -- UUIDv7; for a merged seat, the id of the request, a slash and the seat
+	account     TEXT NOT NULL,        -- '': of a seat that nobody has an account for, or of a merged seat alone
 	workspace   TEXT NOT NULL,        -- '': everywhere
 	initiative  TEXT NOT NULL,        -- of such a seat
 	participant TEXT NOT NULL,
@@ -441,6 +441,14 @@ CREATE TABLE IF NOT EXISTS dismissed (
 	notice  TEXT NOT NULL,         -- id of an admission, a merge_notice or an ended_evaluation
 	device  TEXT NOT NULL,         -- '': on all devices
 	PRIMARY KEY (account, notice, device)
+) STRICT, WITHOUT ROWID;
+
+-- When an account said that a merged seat is its own. Confirmations up to version 2.0.0 have no row.
+CREATE TABLE IF NOT EXISTS merge_confirmation (
+	account TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	notice  TEXT NOT NULL,         -- id of a merge_notice
+	created INTEGER NOT NULL,
+	PRIMARY KEY (account, notice)
 ) STRICT, WITHOUT ROWID;
 
 -- The secrets that a device entered last, although it may not read the person's other secrets.

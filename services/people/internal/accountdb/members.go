@@ -117,6 +117,27 @@ func (c Conn) SetGrantExpiry(m Membership, expiresAt int64) error {
 		ON CONFLICT DO UPDATE SET ends = excluded.ends`, m.Account, m.Workspace, m.Initiative, expiresAt)
 }
 
+// MergedSeatMark is in the id of an erasure (table "leaving") that covers a seat only because it is merged.
+const MergedSeatMark = "/"
+
+// ReleaseSeat takes an erased seat from the account that holds it, if there is one. The account keeps a right to do
+// more than take part.
+func (c Conn) ReleaseSeat(workspace, initiative, participant string) (account string, err error) {
+	if account, err = c.ParticipantAccount(workspace, initiative, participant); account == "" {
+		return "", err
+	}
+
+	m, err := c.Membership(account, workspace, initiative)
+	switch {
+	case err != nil:
+		return "", err
+	case m.Grant > apiv1.Grant_GRANT_TAKE_PART || m.Blocked():
+		m.Participant, m.Pending = "", nil
+		return account, c.SaveMembership(m)
+	}
+	return account, c.DeleteMembership(m)
+}
+
 // hasSilentSecond is an SQL condition on membership and merged: a facilitator merged another account into this seat, and
 // that account has not agreed.
 const hasSilentSecond = `EXISTS (SELECT 1 FROM merged AS pair

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -46,6 +47,14 @@ func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*p
 			return err
 		}
 
+		spared, err := spareSplitSeats(tx, req)
+		if err != nil {
+			return err
+		}
+		for _, participant := range spared {
+			affectedParticipants[participant] = true
+		}
+
 		for participant := range affectedParticipants {
 			devices, err := tx.Query(`SELECT id FROM device JOIN membership USING (account)
 				WHERE workspace = ? AND initiative = ? AND participant = ?`,
@@ -66,6 +75,14 @@ func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*p
 
 		return nil
 	})
+}
+
+// spareSplitSeats cancels the erasure of each seat that was only erased with another person's, and is not merged any more.
+func spareSplitSeats(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (spared []string, err error) {
+	stillMerged := slices.AppendSeq(slices.Collect(maps.Keys(req.Merged)), maps.Values(req.Merged))
+	return tx.Query(`DELETE FROM leaving WHERE NOT begun AND instr(id, ?) AND workspace = ? AND initiative = ?
+		AND NOT instr(?, participant) RETURNING participant`,
+		accountdb.MergedSeatMark, req.Workspace, req.Initiative, strings.Join(stillMerged, " ")).Strings()
 }
 
 // store makes the table "merged" match req.Merged. That map links the duplicate participant of a person who joined
@@ -176,10 +193,13 @@ func (m merges) confirm(ctx context.Context, req *peoplev1.KnowSeatRequest) (*pe
 		if err != nil {
 			return err
 		}
-		if holdsSeat && !scope.IsAdmitted() { // the new date keeps an earlier request for erasure from following the merge
-			err := tx.Exec(`UPDATE merged SET known = 1, created = ?
-				WHERE NOT known AND workspace = ? AND initiative = ? AND participant = ?`,
-				m.db.Now().Unix(), seat.Workspace, seat.Initiative, duplicate)
+		if !scope.IsAdmitted() {
+			err := errors.Join(
+				tx.Exec(`INSERT OR IGNORE INTO merge_confirmation (account, notice, created) VALUES (?, ?, ?)`,
+					req.Account, notice, m.db.Now().Unix()),
+				tx.Exec(`UPDATE merged SET known = 1 WHERE ? AND workspace = ? AND initiative = ? AND participant = ?`,
+					holdsSeat, seat.Workspace, seat.Initiative, duplicate),
+			)
 			if err != nil {
 				return err
 			}

@@ -32,7 +32,8 @@ func (e *Eraser) beginDueErasures(ctx context.Context, _ *peoplev1.LeavingReques
 func (e *Eraser) beginErasures(ctx context.Context, plans []erasurePlan) (*peoplev1.LeavingResponse, error) {
 	peopleToErase := &peoplev1.LeavingResponse{}
 	return peopleToErase, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		for _, plan := range plans {
+		for queue := plans; len(queue) > 0; queue = queue[1:] {
+			plan := queue[0]
 			rowExists, err := tx.Change(`UPDATE leaving SET begun = 1 WHERE id = ?`, plan.id)
 			if err != nil {
 				return err
@@ -40,6 +41,13 @@ func (e *Eraser) beginErasures(ctx context.Context, plans []erasurePlan) (*peopl
 			if !rowExists { // the erasure was cancelled
 				continue
 			}
+
+			ofMergedSeats, err := e.storeMergedSeats(tx, plan)
+			if err != nil {
+				return err
+			}
+			queue = append(queue, ofMergedSeats...)
+
 			if plan.begun = true; !plan.repeated {
 				if err := e.listRequest(plan); err != nil {
 					return err
@@ -56,6 +64,12 @@ func (e *Eraser) beginErasures(ctx context.Context, plans []erasurePlan) (*peopl
 				}
 			}
 
+			if plan.account == "" {
+				if err := releaseSeat(tx, plan); err != nil {
+					return err
+				}
+			}
+
 			reason := e.decryptReason(plan)
 			peopleToErase.People = append(peopleToErase.People, &peoplev1.Leaving{
 				Id: plan.id, Seats: participants, Again: plan.repeated, Reason: reason.Reason, Actor: reason.Actor,
@@ -65,6 +79,15 @@ func (e *Eraser) beginErasures(ctx context.Context, plans []erasurePlan) (*peopl
 
 		return nil
 	})
+}
+
+// releaseSeat keeps the account that holds an erased seat, and stays itself, from writing under it.
+func releaseSeat(tx *accountdb.Tx, plan erasurePlan) error {
+	holder, err := tx.ReleaseSeat(plan.workspace, plan.initiative, plan.participant)
+	if err != nil || holder == "" {
+		return err
+	}
+	return tx.AnnounceAccount(holder)
 }
 
 // If workspace is empty, lockOut blocks the account in all workspaces and signs it out of all devices.

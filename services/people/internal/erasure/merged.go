@@ -2,7 +2,6 @@ package erasure
 
 import (
 	"database/sql"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -14,20 +13,30 @@ import (
 
 // A person who joined a group twice has two seats, and each may have an account. A plan names only one of them, and the
 // others are looked up when it is due, so that a split spares the person who was merged by mistake.
+//
+// The plan itself follows a merge that was settled before the request. Every other merged seat gets a plan of its own
+// (mergedseat.go).
 
-// mergeCondition is an SQL condition on the table "merged".
+// mergeCondition is an SQL condition on the table "merged" and the account of the seat at its other end (holder).
 type mergeCondition string
 
 const anyMerge, noMerge mergeCondition = "TRUE", "FALSE"
 
-// followedMerges are the confirmed ones. A facilitator's must have been confirmed before the request, so that its person
-// has the whole week to object. A repetition follows none, because the list names every seat that was erased.
-func (p erasurePlan) followedMerges() mergeCondition {
-	if p.repeated {
+// settledMerges are those that the person proved, and those from before the request whose other seat has no account or
+// one that had confirmed it by then. So whoever loses an account has the whole week to object.
+//
+// A repetition follows none, because the list names every seat that was erased.
+func (p erasurePlan) settledMerges() mergeCondition {
+	if p.repeated || p.isOfMergedSeat() {
 		return noMerge
 	}
-	return mergeCondition(fmt.Sprintf(`known AND (created <= %d OR EXISTS (SELECT 1 FROM proved_merge AS proof
-		WHERE proof.workspace = ?1 AND proof.initiative = ?2 AND proof.participant = merged.participant))`, p.askedAt))
+	return mergeCondition(fmt.Sprintf(`(proved_merge.participant IS NOT NULL OR merged.created <= %[1]d AND CASE
+		WHEN holder.account IS NULL THEN TRUE
+		WHEN merge_notice.id IS NULL THEN known
+		ELSE EXISTS (SELECT 1 FROM dismissed LEFT JOIN merge_confirmation USING (account, notice)
+			WHERE account = holder.account AND notice = merge_notice.id AND device = ''
+				AND coalesce(merge_confirmation.created, 0) <= %[1]d)
+		END)`, p.askedAt))
 }
 
 // person has the accounts and seats that merges join.
@@ -69,8 +78,11 @@ func (p *person) addSeat(conn accountdb.Conn, seat *peoplev1.Seat, merges mergeC
 	}
 	p.seats = append(p.seats, seat)
 
-	others, err := conn.Query(`SELECT iif(participant = ?3, first, participant) FROM merged
-		WHERE workspace = ?1 AND initiative = ?2 AND ?3 IN (participant, first) AND `+string(merges)+` ORDER BY 1`,
+	others, err := conn.Query(`SELECT iif(merged.participant = ?3, first, merged.participant) AS other FROM merged
+		LEFT JOIN proved_merge USING (workspace, initiative, participant)
+		LEFT JOIN merge_notice USING (workspace, initiative, participant)
+		LEFT JOIN membership AS holder ON holder.workspace = ?1 AND holder.initiative = ?2 AND holder.participant = other
+		WHERE merged.workspace = ?1 AND merged.initiative = ?2 AND ?3 IN (merged.participant, first) AND `+string(merges)+` ORDER BY 1`,
 		seat.Workspace, seat.Initiative, seat.Participant).Strings()
 	if err != nil {
 		return err
@@ -112,22 +124,15 @@ func (p erasurePlan) findPerson(conn accountdb.Conn, merges mergeCondition) (fou
 // accountsAndParticipants returns the accounts and the seats that the erasure covers. If the person has no account,
 // accounts contains one empty string.
 func (p erasurePlan) accountsAndParticipants(conn accountdb.Conn) (accounts []string, seats []*peoplev1.Seat, err error) {
-	found, err := p.findPerson(conn, p.followedMerges())
+	found, err := p.findPerson(conn, p.settledMerges())
 	if len(found.accounts) == 0 {
 		found.accounts = []string{""}
 	}
 	return found.accounts, found.seats, err
 }
 
-// coversFewerSeats reports whether a later request for the same person would erase more than p.
-func (p erasurePlan) coversFewerSeats(conn accountdb.Conn, later erasurePlan) (bool, error) {
-	_, own, ownErr := p.accountsAndParticipants(conn)
-	_, wanted, err := later.accountsAndParticipants(conn)
-	return len(own) < len(wanted), errors.Join(ownErr, err)
-}
-
-// plansCovering returns the erasures that would erase an account, whichever of its person's seats they name.
-func plansCovering(conn accountdb.Conn, account string) (covering []erasurePlan, err error) {
+// plansCovering returns the erasures that would erase an account or one of its seats, whichever seat they name.
+func (e *Eraser) plansCovering(conn accountdb.Conn, account string) (covering []erasurePlan, err error) {
 	plans, err := readScheduledErasures(conn, `NOT again`)
 	if err != nil || len(plans) == 0 {
 		return nil, err
@@ -137,11 +142,18 @@ func plansCovering(conn accountdb.Conn, account string) (covering []erasurePlan,
 		return nil, err
 	}
 
+	plans = slices.DeleteFunc(plans, func(plan erasurePlan) bool {
+		return !slices.Contains(owner.accounts, plan.account) && !owner.hasSeat(plan.seat())
+	})
+	if plans, err = e.withMergedSeats(conn, plans); err != nil {
+		return nil, err
+	}
+
 	for _, plan := range plans {
-		if !slices.Contains(owner.accounts, plan.account) && !owner.hasSeat(plan.seat()) {
-			continue
-		}
 		accounts, _, err := plan.accountsAndParticipants(conn)
+		if err == nil && plan.isOfMergedSeat() {
+			accounts[0], err = conn.ParticipantAccount(plan.workspace, plan.initiative, plan.participant)
+		}
 		if err != nil {
 			return nil, err
 		}

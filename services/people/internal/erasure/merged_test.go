@@ -33,7 +33,42 @@ func requestFor(participant string) *peoplev1.AskToForgetRequest {
 func wantDueSeats(s *Server, want ...string) {
 	s.T.Helper()
 	s.AdvanceClock(Week)
-	WantEqual(s.T, "seats to erase", WantLen(s.T, "erasures", beginErasures(s), 1)[0].Seats, seats(want...))
+	wantErasedSeats(s, want...)
+}
+
+// wantErasedSeats completes the erasures that are due.
+func wantErasedSeats(s *Server, want ...string) {
+	s.T.Helper()
+
+	var erased []*peoplev1.Seat
+	for _, erasure := range beginErasures(s) {
+		erased = append(erased, erasure.Seats...)
+		Must(s, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: erasure.Id})
+	}
+	WantEqual(s.T, "seats to erase", erased, seats(want...))
+}
+
+// startTwoPhones has a merge that neither account has confirmed.
+func startTwoPhones(t *testing.T) (s *Server, first, second Person) {
+	t.Parallel()
+	s, _, first = StartWithGroup(t)
+	second = s.Join("link", "Ugo")
+	merge(s, Pseudonym(second), Pseudonym(first))
+	return s, first, second
+}
+
+func confirmMerge(s *Server, by, other Person) {
+	Must(s, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
+		Account: by.Account, Here: by.Device,
+		Seat: &apiv1.KnowSeatRequest{Workspace: "dsm", Initiative: "orari", Participant: Pseudonym(other)},
+	})
+}
+
+func wantAccountWithoutSeat(s *Server, device string, holder Person) {
+	s.T.Helper()
+	identity := s.Identify(device)
+	WantEqual(s.T, "account", identity.Account, holder.Account)
+	WantLen(s.T, "memberships", identity.Memberships, 0)
 }
 
 func TestOwnErasureCoversTheListedSeat(t *testing.T) {
@@ -62,14 +97,50 @@ func TestErasureCoversTwoSeatsWithoutAccounts(t *testing.T) {
 	wantDueSeats(s, both[1], both[0])
 }
 
-func TestErasureSparesASeatThatHasNotConfirmed(t *testing.T) {
-	t.Parallel()
-	s, _, dina := StartWithGroup(t)
-	ugo := s.Join("link", "Ugo")
-	merge(s, Pseudonym(ugo), Pseudonym(dina))
+func TestErasureCoversTheSeatOfALostPhone(t *testing.T) {
+	s, lost, found := startTwoPhones(t)
+	due := requestErasure(s, ownRequest(found))
 
-	requestErasure(s, ownRequest(ugo))
-	wantDueSeats(s, Pseudonym(ugo))
+	view := s.Me(lost.Device)
+	WantEqual(t, "due time on the other phone", view.ForgottenAt.AsTime(), due)
+	WantEqual(t, "only its seat", view.ForgottenSeat, true)
+	listed := Must(s, peoplecall.ListErasures, &apiv1.ListErasuresRequest{Workspace: "dsm", Initiative: "orari"}).Erasures
+	other := WantLen(t, "planned erasures", listed, 2)[1]
+	WantEqual(t, "what administrators read", []any{other.Participant, other.Merged, other.Cancellable}, []any{Pseudonym(lost), true, true})
+
+	wantDueSeats(s, Pseudonym(found), Pseudonym(lost))
+	wantAccountWithoutSeat(s, "Dina", lost)
+
+	s.Restart()
+	beginErasures(s)
+	wantAccountWithoutSeat(s, "Dina", lost)
+}
+
+func TestOnlyItsOwnConfirmationErasesAnAccount(t *testing.T) {
+	for name, isConfirmedByIt := range map[string]bool{"by the other account": true, "by the one that asks": false} {
+		t.Run(name, func(t *testing.T) {
+			s, asking, other := startTwoPhones(t)
+			if confirmMerge(s, asking, other); isConfirmedByIt {
+				confirmMerge(s, other, asking)
+			}
+
+			requestErasure(s, ownRequest(asking))
+			wantDueSeats(s, Pseudonym(asking), Pseudonym(other))
+			WantEqual(t, "the other account stays", s.Identify("Ugo").Account == other.Account, !isConfirmedByIt)
+		})
+	}
+}
+
+func TestMergedFacilitatorKeepsHerRight(t *testing.T) {
+	s, asking, other := startTwoPhones(t)
+	s.Stop()
+	s.Exec("accounts.db", `UPDATE membership SET may = ? WHERE account = ?`, apiv1.Grant_GRANT_FACILITATE, other.Account)
+	s.Restart()
+
+	requestErasure(s, ownRequest(asking))
+	wantDueSeats(s, Pseudonym(asking), Pseudonym(other))
+	kept := WantLen(t, "memberships", s.Identify("Ugo").Memberships, 1)[0]
+	WantEqual(t, "her right and seat", []any{kept.Grant, kept.Participant}, []any{apiv1.Grant_GRANT_FACILITATE, ""})
 }
 
 func split(s *Server) {
@@ -85,44 +156,42 @@ func TestSplitSparesTheOtherPerson(t *testing.T) {
 	wantDueSeats(s, listed)
 }
 
-func TestMergeAfterTheRequestAddsNoOne(t *testing.T) {
-	t.Parallel()
-	s, _, dina := StartWithGroup(t)
-	listed := s.Enrol("orari", "u9")[0]
-	requestErasure(s, requestFor(listed))
+func TestLaterMergeGetsItsOwnWeek(t *testing.T) {
+	for name, isSplit := range map[string]bool{"and is erased": false, "and a split spares it": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, _, dina := StartWithGroup(t)
+			listed := s.Enrol("orari", "u9")[0]
+			due := requestErasure(s, requestFor(listed))
 
-	s.AdvanceClock(Day)
-	merge(s, Pseudonym(dina), listed)
-	wantDueSeats(s, listed)
+			s.AdvanceClock(3 * Day)
+			merge(s, Pseudonym(dina), listed)
+			ownDue := s.Now().Add(Week)
+			WantEqual(t, "due time of the repeated request", requestErasure(s, requestFor(listed)), due)
+
+			s.AdvanceClock(4 * Day)
+			wantErasedSeats(s, listed)
+			WantEqual(t, "due time on her phone", s.Me(dina.Device).ForgottenAt.AsTime(), ownDue)
+
+			if isSplit {
+				split(s)
+				wantDueSeats(s)
+			} else {
+				wantDueSeats(s, Pseudonym(dina))
+			}
+		})
+	}
 }
 
-func TestRepeatedRequestCoversALaterMerge(t *testing.T) {
-	t.Parallel()
-	s, _, dina := StartWithGroup(t)
-	listed := s.Enrol("orari", "u9")[0]
-	requestErasure(s, requestFor(listed))
+func TestConfirmationAfterTheRequestSparesTheAccount(t *testing.T) {
+	s, asking, other := startTwoPhones(t)
+	requestErasure(s, ownRequest(asking))
 
+	s.AdvanceClock(6 * Day)
+	confirmMerge(s, other, asking)
 	s.AdvanceClock(Day)
-	merge(s, Pseudonym(dina), listed)
-	due := requestErasure(s, requestFor(listed))
-	WantEqual(t, "due time", due, s.Now().Add(Week))
-	WantEqual(t, "due time on her phone", s.Me(dina.Device).ForgottenAt.AsTime(), due)
-	wantDueSeats(s, listed, Pseudonym(dina))
-}
-
-func TestConfirmationAfterTheRequestAddsNoOne(t *testing.T) {
-	t.Parallel()
-	s, _, dina := StartWithGroup(t)
-	ugo := s.Join("link", "Ugo")
-	merge(s, Pseudonym(ugo), Pseudonym(dina))
-	requestErasure(s, ownRequest(dina))
-
-	s.AdvanceClock(Day)
-	Must(s, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
-		Account: dina.Account, Here: dina.Device,
-		Seat: &apiv1.KnowSeatRequest{Workspace: "dsm", Initiative: "orari", Participant: Pseudonym(ugo)},
-	})
-	wantDueSeats(s, Pseudonym(dina))
+	wantErasedSeats(s, Pseudonym(asking), Pseudonym(other))
+	wantAccountWithoutSeat(s, "Ugo", other)
 }
 
 func proveMerge(s *Server, duplicate, first string) {
@@ -170,22 +239,21 @@ func TestErasedSeatJoinsNoOthers(t *testing.T) {
 	}
 	Must(s, peoplecall.SetMerged, merges)
 	requestErasure(s, ownRequest(dina))
-	s.AdvanceClock(Week)
-	Must(s, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: beginErasures(s)[0].Id})
+	wantDueSeats(s, Pseudonym(dina), listed, Pseudonym(ugo))
 
 	Must(s, peoplecall.SetMerged, merges)
-	WantEqual(t, "Ugo's seat", Pseudonym(s.Identify("Ugo")), Pseudonym(ugo))
 	requestErasure(s, requestFor(listed))
 	wantDueSeats(s, listed)
 }
 
-func TestHerPhoneCancelsTheErasureOfHerListedSeat(t *testing.T) {
-	s, listed, dina := startMerged(t)
-	requestErasure(s, requestFor(listed))
-	NoError(t, cancelErasure(s, dina))
+func TestHolderStopsOnlyTheErasureOfHerSeat(t *testing.T) {
+	s, asking, other := startTwoPhones(t)
+	requestErasure(s, ownRequest(asking))
 
-	s.AdvanceClock(Week)
-	WantLen(t, "erasures", beginErasures(s), 0)
+	stay := Must(s, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: other.Account})
+	WantEqual(t, "seats that the gateway must split", stay.MergedSeats, seats(Pseudonym(other)))
+	split(s)
+	wantDueSeats(s, Pseudonym(asking))
 }
 
 // A restore brings back a merge that was undone before the erasure.

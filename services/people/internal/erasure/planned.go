@@ -20,14 +20,19 @@ type Warning struct {
 	ID            string
 	Due           time.Time
 	ForInactivity bool
+	// OfMergedSeat is true if only a seat is erased, with the person into whom it is merged.
+	OfMergedSeat bool
 }
 
 // Warnings returns the planned erasures of which an account must get a notice.
 func (e *Eraser) Warnings(ctx context.Context, account string) (warnings []Warning, err error) {
-	plans, err := plansCovering(e.db.Read(ctx), account)
+	plans, err := e.plansCovering(e.db.Read(ctx), account)
 	for _, plan := range plans {
 		if plan.workspace != "" && !plan.begun {
-			warnings = append(warnings, Warning{plan.id, time.Unix(plan.due, 0), e.decryptReason(plan).Unused})
+			warnings = append(warnings, Warning{
+				ID: plan.id, Due: time.Unix(plan.due, 0), ForInactivity: e.decryptReason(plan).Unused,
+				OfMergedSeat: plan.isOfMergedSeat(),
+			})
 		}
 	}
 	return warnings, err
@@ -41,6 +46,9 @@ func (e *Eraser) isRequestedByOthers(plan erasurePlan) bool {
 func (e *Eraser) listPlanned(ctx context.Context, req *apiv1.ListErasuresRequest) (*apiv1.ListErasuresResponse, error) {
 	conn := e.db.Read(ctx)
 	plans, err := readScheduledErasures(conn, `workspace IN (?, '') AND NOT begun AND NOT again`, req.Workspace)
+	if err == nil {
+		plans, err = e.withMergedSeats(conn, plans)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -59,6 +67,7 @@ func (e *Eraser) listPlanned(ctx context.Context, req *apiv1.ListErasuresRequest
 			resp.Erasures = append(resp.Erasures, &apiv1.PlannedErasure{
 				Id: plan.id, Participant: seats[index].Participant, DueAt: sqlq.Timestamp(plan.due),
 				Cancellable: e.isRequestedByOthers(plan), Unused: e.decryptReason(plan).Unused,
+				Merged: plan.isOfMergedSeat(),
 			})
 		}
 	}

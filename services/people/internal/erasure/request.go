@@ -25,7 +25,7 @@ const (
 )
 
 // requestErasure schedules the erasure of a person's data ("forgetting" in the API). People may request it for their
-// own account. Repeating a request changes nothing, unless a seat was merged since or the operator makes it due at once.
+// own account. Repeating a request changes nothing, unless the operator makes it due at once.
 //
 // It fails with:
 //   - account/runs-everything if the person administers the whole installation;
@@ -50,7 +50,9 @@ func (e *Eraser) requestErasure(
 			return err
 		}
 
-		existingPlans, err := earlierRequests(tx, plan)
+		existingPlans, err := readScheduledErasures(tx.Conn,
+			`account = ? AND workspace = ? AND initiative = ? AND participant = ? AND NOT instr(id, ?)`,
+			plan.account, plan.workspace, plan.initiative, plan.participant, accountdb.MergedSeatMark)
 		if err != nil {
 			return err
 		}
@@ -82,21 +84,6 @@ func (e *Eraser) requestErasure(
 	})
 
 	return &peoplev1.AskToForgetResponse{DueAt: sqlq.Timestamp(due)}, err
-}
-
-// earlierRequests returns the plans that name the same account or seat. It cancels one that a merge has outdated,
-// because the person of the new seat must have her week too.
-func earlierRequests(tx *accountdb.Tx, plan erasurePlan) ([]erasurePlan, error) {
-	earlier, err := readScheduledErasures(tx.Conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
-		plan.account, plan.workspace, plan.initiative, plan.participant)
-	if err != nil || len(earlier) == 0 || earlier[0].begun {
-		return earlier, err
-	}
-
-	if isOutdated, err := earlier[0].coversFewerSeats(tx.Conn, plan); err != nil || !isOutdated {
-		return earlier, err
-	}
-	return nil, earlier[0].cancel(tx)
 }
 
 // validateReason validates a request to erase another person, and returns who requested the erasure and why. People who
@@ -158,8 +145,9 @@ func (e *Eraser) cancelErasure(ctx context.Context, req *peoplev1.StayRequest) (
 		return nil, errErasureBegun
 	}
 
-	return &peoplev1.StayResponse{}, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		plans, err := plansCovering(tx.Conn, req.Account)
+	resp := &peoplev1.StayResponse{}
+	return resp, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		plans, err := e.plansCovering(tx.Conn, req.Account)
 		if err != nil {
 			return err
 		}
@@ -167,6 +155,9 @@ func (e *Eraser) cancelErasure(ctx context.Context, req *peoplev1.StayRequest) (
 		for _, plan := range plans {
 			if plan.begun {
 				return errErasureBegun
+			}
+			if plan.isOfMergedSeat() {
+				resp.MergedSeats = append(resp.MergedSeats, plan.seat())
 			}
 			if err := plan.cancel(tx); err != nil {
 				return err
@@ -190,7 +181,7 @@ func (e *Eraser) AddToView(read accountdb.Conn, _ string, view *apiv1.MeView) er
 		return nil
 	}
 
-	plans, err := plansCovering(read, view.Account)
+	plans, err := e.plansCovering(read, view.Account)
 	if err != nil || len(plans) == 0 {
 		return err
 	}
@@ -200,6 +191,7 @@ func (e *Eraser) AddToView(read accountdb.Conn, _ string, view *apiv1.MeView) er
 	view.ForgottenAt = sqlq.Timestamp(earliest.due)
 	view.ForgottenBecause = reason.Reason
 	view.ForgottenUnused = reason.Unused
+	view.ForgottenSeat = earliest.isOfMergedSeat()
 
 	return nil
 }

@@ -69,6 +69,7 @@ const (
 	noticeDataDeletion      = "goes"
 	noticeAccountDeletion   = "leaves"
 	noticeErasureRequested  = "erasure"
+	noticeSeatErasure       = "seat-erasure"
 	noticeProposalAnswered  = "answered"
 	noticeProposalDecided   = "decided"
 	noticeReplyReceived     = "replied"

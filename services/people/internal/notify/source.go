@@ -59,7 +59,10 @@ func (s *noticeSource) currentNotices(
 	noticesByKey := map[string]notice{}
 	for _, planned := range erasures {
 		warning := upcomingNotice(noticeAccountDeletion, planned.ID, planned.Due)
-		if !planned.ForInactivity {
+		switch {
+		case planned.OfMergedSeat:
+			warning.kind, warning.manual = noticeSeatErasure, true
+		case !planned.ForInactivity:
 			warning.kind, warning.manual = noticeErasureRequested, true
 		}
 		if planned.Due.After(s.now) {

@@ -56,14 +56,8 @@ func (p *groupPage) addOpenProposal(agg *aggregate.Aggregate) {
 
 // People from minutes files have no entry about research. They cause no reminder, because many no longer come.
 func countUnaskedForResearch(group *initiative.State) (n uint32) {
-	isPerson := map[string]bool{}
 	for _, participant := range group.Voters() {
-		isPerson[participant] = true
-	}
-
-	isUnasked := func(consent initiative.Consent) bool { return consent.Code == initiative.Research && consent.Unasked }
-	for _, member := range group.Members {
-		if isPerson[member.Participant] && slices.ContainsFunc(member.Consents, isUnasked) {
+		if research, _ := group.PersonOf(participant).Consent(initiative.Research); research.Unasked {
 			n++
 		}
 	}

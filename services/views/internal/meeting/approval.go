@@ -177,6 +177,6 @@ func couldBeDenied(vote *decision.State, group *initiative.State) bool {
 
 	return answers.AnyDenied || answers.Confirmed != nil ||
 		slices.ContainsFunc(group.Members, func(member initiative.Member) bool {
-			return member.SignedInBefore(vote.AnswersCountedAt) && vote.MayAnswer(member.Participant, group.CanonicalID)
+			return group.SignedInBefore(&member, vote.AnswersCountedAt) && vote.MayAnswer(member.Participant, group.CanonicalID)
 		})
 }

@@ -64,7 +64,7 @@ func (r *sessionRecord) measureSpeaking() *speakingTime {
 		}
 	}
 	for i := 0; i < len(group.Members) && len(unlisted) > 0; i++ {
-		addPerson(group.Members[i].Participant, group.Members[i].Constituency)
+		addPerson(group.Members[i].Participant, group.CapacityOf(&group.Members[i]).Constituency)
 	}
 
 	for _, storedItem := range r.items {

@@ -169,7 +169,7 @@ func listKnownMembers(ctx context.Context, ws *store.Workspace, req *apiv1.Named
 	for i := range group.Initiative.Members {
 		member := &group.Initiative.Members[i]
 		isDuplicate := mergedInto(group.Initiative, member.Participant) != ""
-		if !member.Guest && !isDuplicate && !member.SaysNo(initiative.NameInMinutes) {
+		if !member.Guest && !isDuplicate && !group.Initiative.SaysNo(member.Participant, initiative.NameInMinutes) {
 			resp.People = append(resp.People, &apiv1.NamedPerson{Participant: member.Participant, Name: roster.Name(member.Name)})
 		}
 	}

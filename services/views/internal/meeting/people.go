@@ -6,6 +6,7 @@ import (
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/person"
 	"tavolo/pkg/domain/session"
 	"tavolo/pkg/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -62,11 +63,13 @@ func enrolledViews(
 			continue
 		}
 
-		view := participantView(audience.WithRefusalsOfFirstSeat(group, member), decrypt)
+		view := participantView(group, &member, decrypt)
 		view.Number, view.MergedInto = numbers[id], mergedInto(group, id)
 		view.MemberSince = present.Time(member.Since)
 		view.Guest, view.AwaitsRoomQuestion = member.Guest, awaitsQuestion[id]
-		addAnswerSources(view, &member)
+		if !member.Forgotten {
+			addAnswerSources(view, group.PersonOf(id))
+		}
 		if delegation, represented := group.Delegations[id]; represented {
 			view.Delegation = &apiv1.DelegationView{Delegates: delegation.Delegates, Seats: delegation.Seats}
 		}
@@ -98,7 +101,7 @@ func attendeeViews(seats []session.Seat, group *initiative.State, decrypt presen
 			member = *members[id]
 		}
 
-		view := participantView(audience.WithRefusalsOfFirstSeat(group, member), decrypt)
+		view := participantView(group, &member, decrypt)
 		view.Participant, view.Number = id, numbers[id]
 		view.MergedInto = mergedInto(group, id)
 		view.Constituency, view.EmployedByDepartment = seat.Constituency, seat.EmployedByDepartment
@@ -113,37 +116,35 @@ func attendeeViews(seats []session.Seat, group *initiative.State, decrypt presen
 	return views
 }
 
-func participantView(member initiative.Member, decrypt present.Decrypt) *apiv1.ParticipantView {
+func participantView(group *initiative.State, member *initiative.Member, decrypt present.Decrypt) *apiv1.ParticipantView {
+	side := group.CapacityOf(member)
 	shortID, organisationKind := decrypt(member.Ref), member.OrganisationKind()
 	view := &apiv1.ParticipantView{
 		Participant: member.Participant, Ref: shortID, Name: decrypt(member.Name), Body: organisationKind,
-		Constituency: member.Constituency, EmployedByDepartment: member.EmployedByDepartment,
-		SpeaksFor: member.Capacity().Sides(), MembershipEnd: present.MembershipEnd(member.Ending, decrypt),
+		Constituency: side.Constituency, EmployedByDepartment: side.EmployedByDepartment,
+		SpeaksFor: side.Sides(), MembershipEnd: present.MembershipEnd(member.Ending, decrypt),
 	}
 	if member.Forgotten { // the member's data was erased, which ends all consents
 		view.Forgotten, view.ForgottenBecause = true, decrypt(member.ForgottenBecause)
 		return view
 	}
 
-	view.OpenQuestions = uint32(member.OpenQuestions())
-	for _, c := range member.Consents {
+	view.OpenQuestions = uint32(group.OpenQuestions(member))
+	answers := group.PersonOf(member.Participant)
+	for _, c := range answers.Consents {
 		view.Consents = append(view.Consents, &eventv1.ConsentStated{
-			Participant: member.Participant, Consent: c.Code, Version: c.Version, Given: c.Given, Unasked: c.Unasked,
-			InRoom: c.Source.InRoom,
+			Participant: member.Participant, Consent: c.Code, Version: c.Version,
+			Given: answers.Gives(c.Code), Unasked: c.Unasked && !answers.IsErased, InRoom: c.Source.InRoom,
 		})
 	}
 
 	return view
 }
 
-func addAnswerSources(view *apiv1.ParticipantView, member *initiative.Member) {
-	if member.Forgotten {
-		return
-	}
-
-	view.SideSource = answerSource(member.SideSource)
-	for _, consent := range member.Consents {
-		if source := answerSource(consent.Source); source != nil {
+func addAnswerSources(view *apiv1.ParticipantView, answers person.Person) {
+	view.SideSource = answerSource(answers.Side.Source, view.Participant)
+	for _, consent := range answers.Consents {
+		if source := answerSource(consent.Source, view.Participant); source != nil {
 			if view.ConsentSources == nil {
 				view.ConsentSources = map[string]*apiv1.AnswerSource{}
 			}
@@ -152,14 +153,14 @@ func addAnswerSources(view *apiv1.ParticipantView, member *initiative.Member) {
 	}
 }
 
-func answerSource(source initiative.Source) *apiv1.AnswerSource {
-	if source.Kind == initiative.NotAsked {
+func answerSource(source person.Source, participant string) *apiv1.AnswerSource {
+	if source.Kind == person.NotAsked {
 		return nil
 	}
 	return &apiv1.AnswerSource{
-		Own: source.Kind == initiative.OwnAnswer, Entered: source.Kind == initiative.EnteredAnswer,
-		ByCard: source.Kind == initiative.CardAnswer, EnteredBy: source.By, At: present.Time(source.At),
-		InRoom: source.InRoom,
+		Own: source.Kind == person.OwnAnswer, Entered: source.Kind == person.EnteredAnswer,
+		ByCard: source.Kind == person.CardAnswer, EnteredBy: source.By, At: present.Time(source.At),
+		InRoom: source.InRoom, OfMergedSeat: source.Seat != "" && source.Seat != participant,
 	}
 }
 
@@ -204,7 +205,7 @@ func membersBySide(agg *aggregate.Aggregate, skip func(participant string) bool)
 		}
 		isMergedDuplicate := group.CanonicalID(member.Participant) != member.Participant
 		if !isMergedDuplicate && !member.Forgotten && !member.Ending.Ended() && !member.Guest {
-			codes = append(codes, member.Constituency)
+			codes = append(codes, group.CapacityOf(&member).Constituency)
 		}
 	}
 

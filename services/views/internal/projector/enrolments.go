@@ -47,6 +47,9 @@ func (b *batch) writeMembershipChanges(
 			isChange = previous.constituency != attendeeChange.For
 		}
 
+		if change.Participant == commit.Actor.GetSeat() { // she votes under her first seat
+			change.Participant = commit.Actor.Participant
+		}
 		if isChange {
 			if err := b.writeMembershipChange(ctx, initiativeID, seq, change); err != nil {
 				return err

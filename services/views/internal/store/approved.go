@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/privacy/audience"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/tables"
 )
@@ -76,9 +75,6 @@ func (w *Workspace) addRefusalsOfLaterMerges(ctx context.Context, approvedGroup 
 		return err
 	}
 
-	members := approvedGroup.Initiative.Members
-	for i := range members {
-		members[i] = audience.WithRefusalsOfFirstSeat(today.Initiative, members[i])
-	}
+	approvedGroup.Initiative.TakeRefusalsFrom(&today.Initiative.Directory)
 	return nil
 }

@@ -8,6 +8,8 @@ import { dayAndTime, t } from "../words";
 // Leaving shows the time of the deletion and the button that stops it.
 export function Leaving() {
   const why = me.value?.forgottenBecause;
+  const when = dayAndTime(me.value?.forgottenAt ?? "");
+  const isOfSeat = me.value?.forgottenSeat;
   const stay = async () => {
     me.value = await ask("AccountService/Stay", {});
     announce({ key: "web/forget-stayed" });
@@ -15,8 +17,9 @@ export function Leaving() {
   return (
     <Notice>
       <p>
-        <strong>{t("web/forget-when", { when: dayAndTime(me.value?.forgottenAt ?? "") })}</strong>
+        <strong>{t(isOfSeat ? "web/forget-seat-when" : "web/forget-when", { when })}</strong>
       </p>
+      {isOfSeat && <p>{t("web/forget-seat-why")}</p>}
       {me.value?.forgottenUnused && <p>{t("web/forget-unused")}</p>}
       {why && (
         <p>

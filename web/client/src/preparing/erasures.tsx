@@ -17,7 +17,8 @@ interface Props {
   changed: () => void;
 }
 
-function cause({ cancellable, unused }: PlannedErasureJson): string {
+function cause({ cancellable, unused, merged }: PlannedErasureJson): string {
+  if (merged) return t("web/erasures-merged");
   if (cancellable) return t("web/erasures-by-administrator");
   return t(unused ? "web/erasures-unused" : "web/erasures-own");
 }

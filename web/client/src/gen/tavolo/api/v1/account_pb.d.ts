@@ -135,6 +135,14 @@ export declare type MeViewJson = {
   forgottenUnused?: boolean;
 
   /**
+   * Only one of this person's seats will be deleted, because it is merged with that of a person who will be erased.
+   * Stay undoes that merge.
+   *
+   * @generated from field: bool forgotten_seat = 201;
+   */
+  forgottenSeat?: boolean;
+
+  /**
    * The department's own login. Absent: there is none.
    *
    * @generated from field: tavolo.api.v1.LoginView login = 210;

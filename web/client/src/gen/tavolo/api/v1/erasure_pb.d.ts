@@ -81,6 +81,13 @@ export declare type PlannedErasureJson = {
    * @generated from field: bool unused = 5;
    */
   unused?: boolean;
+
+  /**
+   * The seat is merged with that of a person who will be erased. Its account stays, and CancelErasure undoes the merge.
+   *
+   * @generated from field: bool merged = 6;
+   */
+  merged?: boolean;
 };
 
 /**

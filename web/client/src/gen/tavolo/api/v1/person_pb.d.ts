@@ -54,6 +54,13 @@ export declare type AnswerSourceJson = {
    * @generated from field: tavolo.event.v1.RoomAnswer in_room = 920;
    */
   inRoom?: RoomAnswerJson;
+
+  /**
+   * The answer comes from a seat that was merged into this participant.
+   *
+   * @generated from field: bool of_merged_seat = 921;
+   */
+  ofMergedSeat?: boolean;
 };
 
 /**

@@ -158,6 +158,14 @@ export declare type ActorJson = {
    * @generated from field: bool by_card = 120;
    */
   byCard?: boolean;
+
+  /**
+   * Only with a side or consents: the pseudonym with which the participant joined. It differs from `participant` if
+   * that seat is merged into an earlier one. Empty up to version 2.0.0.
+   *
+   * @generated from field: string seat = 121;
+   */
+  seat?: string;
 };
 
 /**
