@@ -3,6 +3,7 @@ package clerk
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"tavolo/pkg/bus"
@@ -49,8 +50,16 @@ func (c *Clerk) eraseDuePeople(ctx context.Context) error {
 // erasePerson erases a person's texts in each of their groups, and then asks the people service to delete their
 // account. erasure describes the scheduled erasure; its Seats are the person's group memberships.
 func (c *Clerk) erasePerson(ctx context.Context, erasure *peoplev1.Leaving) error {
-	for _, membership := range erasure.Seats {
-		err := c.eraseParticipantTexts(ctx, erasure, membership)
+	for i, membership := range erasure.Seats {
+		// A name is no longer recognized once it is erased, so the reason goes only with her first seat in a group.
+		reason := erasure.Reason
+		if slices.ContainsFunc(erasure.Seats[:i], func(earlier *peoplev1.Seat) bool {
+			return earlier.Workspace == membership.Workspace && earlier.Initiative == membership.Initiative
+		}) {
+			reason = ""
+		}
+
+		err := c.eraseParticipantTexts(ctx, erasure, membership, reason)
 		if err != nil && !notInLogCodes[decider.CodeOf(err)] {
 			return fmt.Errorf("erase a person's texts in workspace %s: %w", membership.Workspace, err)
 		}
@@ -82,7 +91,7 @@ var notInLogCodes = map[string]bool{
 
 // eraseParticipantTexts repeats until no text is left, because other people may enter new texts on the person's behalf
 // in the meantime.
-func (c *Clerk) eraseParticipantTexts(ctx context.Context, erasure *peoplev1.Leaving, membership *peoplev1.Seat) error {
+func (c *Clerk) eraseParticipantTexts(ctx context.Context, erasure *peoplev1.Leaving, membership *peoplev1.Seat, reason string) error {
 	keysRequest := &apiv1.WordsOfRequest{
 		Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 	}
@@ -112,8 +121,8 @@ func (c *Clerk) eraseParticipantTexts(ctx context.Context, erasure *peoplev1.Lea
 			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 			Keys: texts.Keys,
 		}
-		if erasure.Reason != "" {
-			command.Reason = clearText(erasure.Reason)
+		if reason != "" {
+			command.Reason = clearText(reason)
 		}
 
 		receipt, err := c.sendAs(ctx, membership.Workspace, erasure.Actor, command)

@@ -26,8 +26,8 @@ var unencrypted = map[protoreflect.Name]string{
 	"confirmer": "a pseudonym", "removed": "pseudonyms", "in_session": "an id",
 	"participants": "pseudonyms", "option": "an id", "winners": "ids", "tied": "ids", "requires": "codes of constituencies",
 	// The keys of maps are constituencies.
-	"heard": "pseudonyms",
-	"into":  "a pseudonym, or an answer about a day", "merged_into": "a pseudonym, or the id of a department",
+	"heard": "pseudonyms", "seat": "a pseudonym",
+	"into": "a pseudonym, or an answer about a day", "merged_into": "a pseudonym, or the id of a department",
 	"from":   "a pseudonym",
 	"answer": "a pseudonym, or characters that only a device can find again", "file": "random", "seed": "random, or what people drew with and wrote into their minutes", "constituency": "a code", "body": "one of a list of words", "speaks_for": "codes of constituencies", "of": "codes of constituencies", "constituencies": "codes", "consent": "a code", "region": "a region", "due": "a day or a moment", "taken_on": "a day",
 	"code": "the number of a question or an option", "question": "the number of a question",

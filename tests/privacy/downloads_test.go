@@ -21,8 +21,8 @@ func (r *namingRecord) expectDownloadsFitTheirReaders(parameters map[string][]st
 	everyone := AnyWordOf(append(slices.Clone(typedNames), refusing, newName)...)
 	hiddenIn := map[audience.Place]Pattern{
 		audience.Outside: everyone, audience.ReportData: everyone,
-		audience.Minutes:     AnyWordOf(refusing, former, erased),
-		audience.MinutesFile: AnyWordOf(erased), audience.OwnData: AnyWordOf(erased),
+		audience.Minutes:     AnyWordOf(refusing, former, erased, erasedTwin),
+		audience.MinutesFile: AnyWordOf(erased, erasedTwin), audience.OwnData: AnyWordOf(erased, erasedTwin),
 	}
 
 	// A meeting's calendar shares its route with a query, and so is in no table.

@@ -64,7 +64,7 @@ func TestMinutesHideRefusedAndErasedNamesEverywhere(t *testing.T) {
 	options, later := group.options, group.options.Clock().Add(time.Minute)
 	options.Clock = func() time.Time { return later }
 	record := &namingRecord{
-		exchangeServer: startFromCopy(t, options), names: []string{consenting, refusing, former, renamed, erased},
+		exchangeServer: startFromCopy(t, options), names: []string{consenting, refusing, former, renamed, erased, erasedTwin},
 		idOf: map[string]string{}, filled: map[protoreflect.FullName]bool{},
 		candidates: []string{consenting, erased},
 	}
@@ -93,7 +93,7 @@ func TestMinutesHideRefusedAndErasedNamesEverywhere(t *testing.T) {
 
 	for _, reader := range []string{"member", "facilitator"} {
 		sources := readMinutes(record.NodeServer, group.readers[reader], exchangeWorkspace, exchangeSession, "casa:prima")
-		ExpectHidden(t, "the minutes of the "+reader, sources, AnyWordOf(refusing, former, erased))
+		ExpectHidden(t, "the minutes of the "+reader, sources, AnyWordOf(refusing, former, erased, erasedTwin))
 		for path, text := range sources {
 			if want := " per " + consenting + ", someone, someone"; wholeMinutes.MatchString(path) && !strings.Contains(text, want) {
 				t.Errorf("%s, %s: no text has %q", reader, path, want)
@@ -104,7 +104,7 @@ func TestMinutesHideRefusedAndErasedNamesEverywhere(t *testing.T) {
 	parameters := group.parameters()
 	parameters["jointdocument"] = []string{jointDocument}
 	room := record.ReadEverything(group.readers["facilitator"], "en", parameters)
-	ExpectHidden(t, "the room", room, AnyWordOf(erased), inOtherTexts+" per "+consenting+", "+refusing)
+	ExpectHidden(t, "the room", room, AnyWordOf(erased, erasedTwin), inOtherTexts+" per "+consenting+", "+refusing)
 	record.expectDownloadsFitTheirReaders(parameters)
 }
 

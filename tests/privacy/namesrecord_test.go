@@ -24,6 +24,8 @@ const (
 	consenting, neverAsked, former = "Annetta Zorzelli", "Bortolo Quaglierini", "Cesira Vantaggiato"
 	renamed, merged, latecomer     = "Dorotea Malaspighi", "Fiorenzo Trabucchi", "Evaristo Pellizzoni"
 	erased, newName                = "Ildegarda Scaccabarozzi", "Gelsomina Nuovetti"
+	// erasedTwin is merged with erased, and no request for erasure names her.
+	erasedTwin = "Teodolinda Barbarisi"
 
 	// Each text begins with one of these words, so that the test can tell that it arrived.
 	inDecisions, inOtherTexts = "Delibera", "Appunto"
@@ -37,7 +39,7 @@ const (
 	passageOutside = inDecisions + ": […] cura l’orto con […], ogni lunedì."
 )
 
-var typedNames = []string{consenting, neverAsked, former, renamed, merged, erased, latecomer}
+var typedNames = []string{consenting, neverAsked, former, renamed, merged, erased, erasedTwin, latecomer}
 
 var keepingRefusedNames = []string{"Option.title", "OpenQuestionnaire.sender", "OpenQuestionnaire.reply_to"}
 
@@ -116,7 +118,7 @@ func (r *namingRecord) prepareMeeting() {
 	const meeting = eventv1.SessionKind_SESSION_KIND_MEETING
 	tomorrow := timestamppb.New(r.Options.Clock().Add(20 * time.Hour))
 
-	r.enrol(group, consenting, neverAsked, former, renamed, merged, erased)
+	r.enrol(group, consenting, neverAsked, former, renamed, merged, erased, erasedTwin)
 	for _, consent := range []string{"name_in_minutes", "words_in_minutes"} {
 		r.as(r.idOf[consenting], &commandv1.StateConsents{
 			Workspace: exchangeWorkspace, Initiative: group, Participant: r.idOf[consenting],
@@ -394,12 +396,17 @@ func (r *namingRecord) changeMembers() {
 			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[merged], With: r.idOf[neverAsked],
 		},
 	)
+	MustCallAs[apiv1.MergeSeatsResponse](r.Operator(), &apiv1.MergeSeatsRequest{
+		Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[erased], With: r.idOf[erasedTwin],
+	})
 	MustCallAs[apiv1.ForgetPersonResponse](r.Operator(), &apiv1.ForgetPersonRequest{
 		Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[erased], AtOnce: true,
 		Reason: inOtherTexts + " per " + strings.Join(r.names, ", "),
 	})
-	Until(r.T, "the name is erased", func() bool { return FindParticipant(r.readGroup(), r.idOf[erased]).Name == "" })
+	for _, name := range []string{erased, erasedTwin} {
+		Until(r.T, "the name is erased", func() bool { return FindParticipant(r.readGroup(), r.idOf[name]).Name == "" })
+	}
 
 	r.names[slices.Index(r.names, renamed)] = newName
-	r.names = slices.DeleteFunc(r.names, func(name string) bool { return name == erased })
+	r.names = slices.DeleteFunc(r.names, func(name string) bool { return name == erased || name == erasedTwin })
 }

@@ -187,8 +187,12 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 			}
 
 			cmd := server.WantCommands(before + 1)[before]
-			if !proto.Equal(cmd.Actor, test.actor) {
-				t.Errorf("%s: actor = %v, want %v", procedure, cmd.Actor, test.actor)
+			want := proto.CloneOf(test.actor)
+			if cmd.GetDeclareCapacity() != nil || cmd.GetStateConsents() != nil {
+				want.Seat = want.Participant
+			}
+			if !proto.Equal(cmd.Actor, want) {
+				t.Errorf("%s: actor = %v, want %v", procedure, cmd.Actor, want)
 			}
 			if got := enteredBy(cmd.ProtoReflect()); strings.Contains(fields, "forged") && got != test.typist {
 				t.Errorf("%s by %v: entered_by = %q, want %q", procedure, cmd.Actor, got, test.typist)

@@ -45,7 +45,7 @@ func TestWithdrawnConsentHidesTheSideInThePast(t *testing.T) {
 
 	var shown []string
 	for _, member := range group.Initiative.Members {
-		if member.Constituency != "" {
+		if group.Initiative.CapacityOf(&member).Constituency != "" {
 			shown = append(shown, member.Participant)
 		}
 	}
