@@ -164,3 +164,31 @@ func TestPeopleBySideOmitsErasedMembers(t *testing.T) {
 		t.Errorf("%d researchers, want 1", got)
 	}
 }
+
+func TestSideThatAnotherCorrectsGivesAFindingButNoReport(t *testing.T) {
+	t.Parallel()
+
+	for _, isOwn := range []bool{false, true} {
+		server, giulia := StartWithExample(t)
+		olga, writer := giulia.AddByName("Olga", "professional"), giulia
+		agreeAmong(giulia, giulia.AddByName("Piero", "professional"), olga)
+		giulia.SendAll(&commandv1.CloseSession{Workspace: DSM, Session: agreedSession})
+		if isOwn {
+			writer = server.Browser()
+			MustCallAs[apiv1.MeView](writer, giulia.PrintCard(olga))
+		}
+
+		writer.SendAll(&commandv1.DeclareCapacity{Workspace: DSM, Initiative: Orari, Participant: olga, Constituency: "user", Corrects: true})
+		if got := rolesInAgreement(giulia)["users:strict"]; got != "decisive" {
+			t.Errorf("role of service users = %q, want decisive", got)
+		}
+
+		evaluator := server.Operator().Evaluator("Eva")
+		if got := hasFinding(evaluator, "side_corrected"); got == isOwn {
+			t.Errorf("she corrected it herself: %t; the evaluator has the finding: %t", isOwn, got)
+		}
+		published := MustCallAs[apiv1.ListFindingsResponse](evaluator,
+			&apiv1.ListFindingsRequest{Workspace: DSM, Latest: 3, Period: &apiv1.EvidencePeriod{ForPublication: true}})
+		ExpectTexts(t, "the findings of a report", published.String(), "!side_corrected")
+	}
+}

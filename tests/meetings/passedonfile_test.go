@@ -45,6 +45,7 @@ func TestFileWithTwoSidesOfAVoterIsRefused(t *testing.T) {
 	e.holdVote(id, eventv1.Ratification_RATIFICATION_NONE, eventv1.Choice_CHOICE_FOR)
 	ExpectCode(t, "the file with one side", export(&apiv1.ExportMinutesRequest{}), "")
 
+	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession}, &commandv1.ReopenSession{Workspace: DSM, Session: notedSession})
 	e.send(e.devices["Ada"], declare("family"))
 	ExpectCode(t, "the file with two", export(&apiv1.ExportMinutesRequest{}), "session/two-sides-in-file")
 	ExpectCode(t, "the file without sides", export(&apiv1.ExportMinutesRequest{WithoutCapacities: true}), "")

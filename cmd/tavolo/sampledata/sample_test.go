@@ -304,6 +304,7 @@ func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 		string(evidence.AnswerLate), string(evidence.PeopleRemoved), string(evidence.RequestUnsent),
 		"reply_missing", string(evidence.Relabelled), string(evidence.SideChanged), string(evidence.AttendanceCorrected),
 		string(evidence.AnswerChanged), string(evidence.OutcomeChanged), string(evidence.OutcomeDiffers),
+		string(evidence.SideCorrected),
 	}
 
 	for _, want := range evidence.Codes {

@@ -108,13 +108,13 @@ func TestDownloadLacksCopiesOfOtherPeoplesSides(t *testing.T) {
 	}
 }
 
-func TestLateSideCountsInNoVote(t *testing.T) {
+func TestLateSideCountsInAVote(t *testing.T) {
 	t.Parallel()
 
 	e := firstEvening(t)
 	e.must(hands([]string{"x1"}), closeEvening, statesSide("x1", "user"), statesSide("x2", "user"), statesSide("x3", "user"))
-	e.approveInNextMeeting()
-	e.wantRole(strictUsers, role.Other, role.CapacityUndeclared)
+	e.wantSideRole(role.Decisive)
+	e.wantTotals(3, 1, 0)
 }
 
 func TestLateSideCountsForAnAttendeeWhoHadLeft(t *testing.T) {

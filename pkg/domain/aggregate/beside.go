@@ -32,10 +32,10 @@ import (
 //	CloseSession       suspends the session's open votes that have no deadline of their own
 //	ReopenSession      resumes the suspended votes
 //	SetStandingRule    applies the group's default rule to imported decisions that have no rule
-//	MergeSeats         lists the person once in sessions and their agreements; SplitSeats undoes this
+//	MergeSeats         lists the person once in sessions and their outcomes; SplitSeats undoes this
 //	EndMembership      removes the person from the open sessions
 //	OpenQuestionnaire  links the questionnaire to its agenda item, if it has one
-//	DeclareCapacity    records a participant's stakeholder group in sessions, their agreements and open votes
+//	DeclareCapacity    records a participant's stakeholder group in sessions, their outcomes and open votes
 //	CorrectDecision    ends the approval of the minutes, like the other corrections, and treats tasks as corrects does
 //	CorrectSession     notes in each outcome whether it raises a role, and so does CorrectContributions
 //	ForgetWording      notes the erasure in the decisions whose feed entries showed the text

@@ -42,7 +42,6 @@ func completeCorrection(
 	if !slices.ContainsFunc(events, keepsSteps) {
 		events = append(events, keepTasks(vote, group, events)...)
 	}
-	events = append(events, sidesOfNewOutcome(vote, events, actor, meeting, group)...)
 
 	if was.Item == is.Item && asksTheRoom(was) == asksTheRoom(is) {
 		return events, nil

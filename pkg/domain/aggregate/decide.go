@@ -273,10 +273,6 @@ func completeVoteEvents(
 		events = append(events, keepTasks(vote, group, events)...)
 	}
 
-	if cmd.GetRecordAgreement() != nil || cmd.GetRecordOutsideDecision() != nil {
-		events = append(events, sidesOfNewOutcome(vote, events, cmd.Actor, meeting, group)...)
-	}
-
 	itemID := itemBeingDecided(vote, cmd)
 	asksNoOne := cmd.GetRecordMemberRequest() != nil ||
 		cmd.GetRecordOutsideDecision().GetHearing() == commandv1.Hearing_HEARING_ONLY_TOLD

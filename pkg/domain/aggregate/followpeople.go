@@ -2,6 +2,7 @@ package aggregate
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -9,23 +10,17 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/person"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// A meeting and its outcomes hold copies of people. This file keeps those of the attendance, the agreements and the
-// outside decisions true (docs/rules/agreements.md):
-//
-//	a corrected side          until the meeting closes
-//	a first side, or a merge  until the minutes are approved
-//
-// A merge also reaches a show of hands.
-//
-// It compares the copies with the group, so a meeting that a change did not reach catches up at its approval.
-//
-// An open meeting records a hidden side each time that it is stated. Members would otherwise see from the numbers of the
-// entries whether an answer repeated the last one.
+// A meeting and its outcomes hold copies of people. Until the minutes are approved, this file keeps them true to the
+// group's merges and sides (docs/rules/ownership.md, section 8). It compares the copies with the group, so a meeting that
+// a change did not reach catches up at its approval.
 
 // sessionsToUpdate returns the ids of the sessions whose people a command brings up to date.
 func sessionsToUpdate(cmd *commandv1.Command) []string {
@@ -63,7 +58,7 @@ func followPeople(cmd *commandv1.Command, earlier []SideEffect, load Load, now t
 		state, err := load(key)
 		for _, effect := range earlier {
 			if err == nil && effect.Key == key {
-				state = state.after(effect.Events)
+				state = state.afterBy(cmd.Actor, effect.Events)
 			}
 		}
 		return state, err
@@ -78,7 +73,7 @@ func followPeople(cmd *commandv1.Command, earlier []SideEffect, load Load, now t
 			continue
 		}
 
-		ofMeeting, err := followPeopleIn(key, cmd.GetDeclareCapacity().GetParticipant(), loadChanged, now)
+		ofMeeting, err := followPeopleIn(key, seatsOfCommand(cmd), loadChanged, now)
 		if err != nil {
 			return nil, err
 		}
@@ -88,55 +83,117 @@ func followPeople(cmd *commandv1.Command, earlier []SideEffect, load Load, now t
 	return changes, nil
 }
 
-// followPeopleIn takes in answered the person who states her side with this command, or "".
-func followPeopleIn(meetingKey Key, answered string, load Load, now time.Time) (changes []SideEffect, err error) {
+// seatsOfCommand returns the seats to which a command may give another side.
+func seatsOfCommand(cmd *commandv1.Command) []string {
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_DeclareCapacity:
+		return []string{c.DeclareCapacity.Participant}
+	case *commandv1.Command_MergeSeats:
+		return []string{c.MergeSeats.Participant, c.MergeSeats.With}
+	case *commandv1.Command_SplitSeats:
+		return []string{c.SplitSeats.Participant, c.SplitSeats.From}
+	}
+	return nil
+}
+
+func followPeopleIn(meetingKey Key, seats []string, load Load, now time.Time) (changes []SideEffect, err error) {
 	group, groupErr := load(meetingKey.groupKey())
 	meeting, meetingErr := load(meetingKey)
 	if err := cmp.Or(groupErr, meetingErr); err != nil {
 		return nil, err
 	}
 
-	if group.Initiative.ShowsSide(answered) {
-		answered = ""
+	f := following{group: group.Initiative, room: VoteContext(group, meeting), before: meeting, after: meeting, load: load, now: now}
+	for _, seat := range seats {
+		if !f.group.ShowsSide(seat) {
+			f.restated = append(f.restated, f.group.IDsOf(seat)...)
+		}
 	}
 
-	room, isOpen := VoteContext(group, meeting), meeting.Session.PhaseAt(now) == session.Open
-	var facts []proto.Message
-	if isOpen || meeting.Session.HeldLive() { // past minutes stay as their file has them
-		facts = meeting.Session.FollowMerges(group.Initiative.CanonicalID, room.Roll)
-	}
-	if isOpen {
-		facts = append(facts, meeting.Session.FollowSides(room.Roll, answered)...)
-	}
-	if len(facts) > 0 {
-		events := decider.Events(timeInMeeting(meeting.Session, now), facts...)
-		changes, meeting = append(changes, SideEffect{meetingKey, events}), meeting.after(events)
+	if meeting.Session.PhaseAt(now) == session.Open || meeting.Session.HeldLive() { // past minutes stay as their file has them
+		at := timeInMeeting(meeting.Session, now)
+		merges := decider.Events(at, meeting.Session.FollowMerges(f.group.CanonicalID, f.room.Roll)...)
+		f.before = meeting.after(merges)
+		sides := decider.Events(at, f.before.Session.FollowSides(f.sideUpdate(math.MaxUint64))...)
+		f.after = f.before.after(sides)
+		changes = appendIfAny(changes, meetingKey, append(merges, sides...))
 	}
 
 	for _, key := range voteKeys(meeting) {
-		vote, err := load(key)
+		events, err := f.eventsOfOutcome(key)
 		if err != nil {
 			return nil, err
 		}
+		changes = appendIfAny(changes, key, events)
+	}
+	return changes, nil
+}
 
-		var events []*eventv1.Event
-		record := func(more []*eventv1.Event) {
-			if len(more) > 0 {
-				events, vote = append(events, more...), vote.after(more)
-			}
-		}
-		record(vote.Decision.FollowMerges(room))
-		if wasReleased := vote.Decision.FirstSeq < meeting.conduct.releasedSeq; isOpen && !wasReleased {
-			record(datedAtDecision(vote.Decision, vote.Decision.CorrectSides(room.Roll, answered)))
-		}
-		record(addedSidesEvents(vote.Decision, meeting.Session, group.Initiative))
+func appendIfAny(changes []SideEffect, key Key, events []*eventv1.Event) []SideEffect {
+	if len(events) == 0 {
+		return changes
+	}
+	return append(changes, SideEffect{key, events})
+}
 
-		if len(events) > 0 {
-			changes = append(changes, SideEffect{key, events})
-		}
+// following brings one meeting up to date.
+type following struct {
+	group *initiative.State
+	room  decision.Room
+	// before and after are the meeting without and with today's sides.
+	before, after *Aggregate
+	restated      []string
+	load          Load
+	now           time.Time
+}
+
+// sideUpdate takes the log sequence of what holds the copies. A side that began after the close which followed it is a
+// change. Until that close every new side is a correction, because no one becomes something else during a meeting.
+func (f following) sideUpdate(recordedSeq uint64) decision.SideUpdate {
+	meeting := f.before.Session
+	closedSeq := max(meeting.ClosedSeq, f.before.conduct.releasedSeq)
+	switch {
+	case recordedSeq < meeting.ClosedSeq:
+		closedSeq = meeting.ClosedSeq
+	case meeting.Phase == session.Open, closedSeq == 0:
+		closedSeq = math.MaxUint64
 	}
 
-	return changes, nil
+	hasChanged := func(participant string) bool { return f.group.PersonOf(participant).Side.SinceSeq > closedSeq }
+	return decision.SideUpdate{Roll: f.group.LookUpMember, HasChanged: hasChanged, Restated: f.restated}
+}
+
+func (f following) eventsOfOutcome(key Key) ([]*eventv1.Event, error) {
+	vote, err := f.load(key)
+	if err != nil {
+		return nil, err
+	}
+
+	events := vote.Decision.FollowMerges(f.room)
+	if len(events) > 0 {
+		vote = vote.after(events)
+	}
+
+	attendees := sidesOfAttendees(f.before.Session)
+	sides := vote.Decision.FollowSides(f.sideUpdate(vote.Decision.FirstSeq), attendees)
+	if sides == nil {
+		return events, nil
+	}
+
+	// It is dated at the decision, so that the roles are the same as of any time.
+	event := eventv1.NewEvent(timestamppb.New(vote.Decision.ClosedAt), sides)
+	recorded := vote.Decision.RecordedSides(attendees)
+	isReplacedByAnother := func(side *eventv1.AddedSide) bool {
+		by := f.group.PersonOf(side.Participant).Side.Source.Kind
+		return recorded[side.Participant] != decision.Capacity{} && (by == person.EnteredAnswer || by == person.ImportedAnswer)
+	}
+	if slices.ContainsFunc(sides.Sides, isReplacedByAnother) {
+		change := outcomeChange{load: f.load, now: f.now}
+		was, wasErr := change.sideRoles(vote.Decision, f.before)
+		is, isErr := change.sideRoles(vote.after([]*eventv1.Event{event}).Decision, f.after)
+		sides.RaisesRole, err = anyRises(was, is), cmp.Or(wasErr, isErr)
+	}
+	return append(events, event), err
 }
 
 // sidesBeforeFirstOutcome returns the facts that give the attendance the sides which changed before the meeting opened.
@@ -147,7 +204,10 @@ func sidesBeforeFirstOutcome(vote *Aggregate, load Load) ([]proto.Message, error
 	if err := cmp.Or(groupErr, meetingErr); err != nil || len(meeting.Session.Votes) > 0 {
 		return nil, err
 	}
-	return meeting.Session.FollowSides(group.Initiative.LookUpMember, ""), nil
+	if meeting.Session.Phase != session.Open {
+		return nil, nil
+	}
+	return meeting.Session.FollowSides(following{group: group.Initiative, before: meeting}.sideUpdate(math.MaxUint64)), nil
 }
 
 // timeInMeeting returns now, or the last instant of a meeting that is over, so that figures as of its day have the change.

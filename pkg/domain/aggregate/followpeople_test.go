@@ -40,7 +40,7 @@ func (e evening) wantJudged(want ...string) {
 	}
 }
 
-func TestCorrectedSideCountsUntilTheClose(t *testing.T) {
+func TestChangedSideCountsUntilTheClose(t *testing.T) {
 	t.Parallel()
 
 	e := newEvening(t, members("p1", "p2"), "p1", "p2")
@@ -60,12 +60,84 @@ func TestCorrectedSideCountsUntilTheClose(t *testing.T) {
 	e.wantRole(strictUsers, role.Decisive, role.Agreed)
 }
 
-func TestCorrectedSideCountsInNoVote(t *testing.T) {
+func correctsSide(participant, side string) *commandv1.DeclareCapacity {
+	correction := statesSide(participant, side)
+	correction.Corrects = true
+	return correction
+}
+
+func (e evening) wantSideRole(want role.Role) {
+	e.t.Helper()
+	if got, _ := role.JudgeOf(e.roleCase(d1), strictUsers); got.Role != want {
+		e.t.Errorf("role of service users = %s (%s), want %s", got.Role, got.Reason, want)
+	}
+}
+
+func TestCorrectedSideCountsUntilTheApproval(t *testing.T) {
 	t.Parallel()
 
+	for name, outcome := range map[string]proto.Message{"agreement": agreement(groupDecides), "show of hands": hands(nil)} {
+		t.Run(name, func(t *testing.T) {
+			e := newEvening(t, members("p1", "p2"), "p1", "p2")
+			e.must(outcome, closeEvening)
+			e.wantSideRole(role.None)
+			minutesSeqs := func() [2]uint64 { return [2]uint64{e.session().MinutesSeq, e.decision(d1).MinutesSeq} }
+			before := minutesSeqs()
+
+			e.must(correctsSide("p2", "user"))
+			e.wantSideRole(role.Decisive)
+			if side := e.seat("p2").Constituency; side != "user" || minutesSeqs() != before {
+				t.Errorf("side in the attendance = %q, want user, in the same version of the minutes", side)
+			}
+			if got, want := e.decision(d1).SidesChanged, name != "agreement"; got != want {
+				t.Errorf("the outcome has lost its totals by side: %t, want %t", got, want)
+			}
+
+			e.approveInNextMeeting()
+			e.must(correctsSide("p2", "family"))
+			e.wantSideRole(role.Decisive)
+		})
+	}
+}
+
+func TestCorrectionOfALaterSideLeavesEarlierMeetings(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1"), "p1", "u1")
+	e.must(agreement(groupDecides), closeEvening, statesSide("u1", "professional"), correctsSide("u1", "psw"))
+	e.approveInNextMeeting()
+	if got := e.decision(d1).ElectorOf("u1").Constituency; got != "user" || e.seat("u1").Constituency != "user" {
+		t.Errorf("she sits for %q, want the side that she had then", got)
+	}
+}
+
+func TestApprovalCatchesUpWithACorrectedSide(t *testing.T) {
+	t.Parallel()
+
+	unreached := correctsSide("p2", "user")
+	unreached.UnapprovedSessions = nil
 	e := newEvening(t, members("p1", "p2"), "p1", "p2")
-	e.must(hands(nil), statesSide("p2", "user"))
-	e.wantRole(strictUsers, role.None, role.NotInvited)
+	e.must(hands(nil), closeEvening, unreached)
+	e.wantSideRole(role.None)
+	e.approveInNextMeeting()
+	e.wantSideRole(role.Decisive)
+}
+
+func TestSplitTakesTheOtherSeatsSideOutOfTheMeeting(t *testing.T) {
+	t.Parallel()
+
+	merge, split := merging("u2", "x1"), &commandv1.SplitSeats{
+		Workspace: "dsm", Initiative: "csm", Participant: "u2", From: "x1", Sessions: []string{s1},
+	}
+	merge.Sessions = split.Sessions
+	e := newEvening(t, members("p1", "x1", "u2"), "p1", "x1")
+	e.must(agreement(groupDecides), closeEvening, merge)
+	e.wantSideRole(role.Decisive)
+
+	e.must(split)
+	if sides := e.decision(d1).ElectorOf("x1").Constituency + e.seat("x1").Constituency; sides != "" {
+		t.Errorf("the first seat keeps the side %q, want none", sides)
+	}
 }
 
 func TestSideStaysIfTheQuorumNeededIt(t *testing.T) {
@@ -198,9 +270,15 @@ func TestOnlyACorrectionTurnsTheResultOfMergedHands(t *testing.T) {
 	e := eveningOfSix(t, nil)
 	e.must(hands([]string{"u1", "u2", "u3"}), closeEvening, mergeSeats)
 	e.wantTotals(3, 3, 0)
+	if got := e.decision(d1).CountedTwice(); !slices.Equal(got, []string{"u1"}) {
+		t.Errorf("counted twice: %v, want u1", got)
+	}
 
 	e.must(cameFor("u1", eventv1.Choice_CHOICE_AGAINST))
 	e.wantTotals(3, 2, 0)
+	if got := e.decision(d1).CountedTwice(); got != nil {
+		t.Errorf("counted twice after the correction: %v, want no one", got)
+	}
 }
 
 func TestShowOfHandsCountsTwoDuplicatesOnce(t *testing.T) {
@@ -213,13 +291,14 @@ func TestShowOfHandsCountsTwoDuplicatesOnce(t *testing.T) {
 	e.wantTotals(2, 1, 0)
 }
 
-func TestShowOfHandsKeepsTheOnlyIDThatVoted(t *testing.T) {
+func TestShowOfHandsFollowsTheOnlyIDThatVoted(t *testing.T) {
 	t.Parallel()
 
 	e := newEvening(t, members("p1", "u1", "u2"), "p1", "u2")
 	e.must(hands(nil), closeEvening, mergeSeats)
 	e.wantAttendees("p1", "u1")
-	e.wantJudged("p1", "u2")
+	e.wantJudged("p1", "u1")
+	e.wantTotals(2, 0, 0)
 }
 
 func TestDuplicateStaysIfTheQuorumNeededIt(t *testing.T) {

@@ -208,7 +208,7 @@ func altersApprovedMinutes(event *eventv1.Event) bool {
 		return true
 	case *eventv1.Event_AgreementAnswersCounted: // the approval itself starts the count
 		return true
-	case *eventv1.Event_SidesAdded: // the approval itself adds the last ones
+	case *eventv1.Event_SidesAdded, *eventv1.Event_CapacityNoted: // the approval itself adds the last ones
 		return true
 	case *eventv1.Event_ContributionWorded:
 		if edit := fact.ContributionWorded; edit.Text != nil && edit.EnteredBy == "" {

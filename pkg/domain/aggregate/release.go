@@ -44,7 +44,7 @@ func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
 		switch event.Fact.(type) {
 		case *eventv1.Event_BallotCast, *eventv1.Event_CapacityNoted, *eventv1.Event_SidesAdded,
 			*eventv1.Event_AttendeeMerged, *eventv1.Event_ElectorMerged, *eventv1.Event_ElectorSplit,
-			*eventv1.Event_OutcomeTextErased:
+			*eventv1.Event_DoubleBallotsNoted, *eventv1.Event_OutcomeTextErased:
 			continue
 		case *eventv1.Event_SessionOpened:
 			c.openedByProgram = isProgram

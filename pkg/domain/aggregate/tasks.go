@@ -97,10 +97,13 @@ func takeBackTasks(vote *Aggregate, load Load, at *timestamppb.Timestamp) ([]Sid
 }
 
 // after returns a copy of the aggregate with events that are not stored yet.
-func (a *Aggregate) after(events []*eventv1.Event) *Aggregate {
+func (a *Aggregate) after(events []*eventv1.Event) *Aggregate { return a.afterBy(nil, events) }
+
+// afterBy is after for events whose effect depends on who wrote them, such as a member's answers.
+func (a *Aggregate) afterBy(actor *eventv1.Actor, events []*eventv1.Event) *Aggregate {
 	changed := a.Clone()
 	for _, event := range events {
-		changed.Evolve(decider.Fact{Event: event})
+		changed.Evolve(decider.Fact{Event: event, Actor: actor})
 	}
 	return changed
 }

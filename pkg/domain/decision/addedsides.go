@@ -10,50 +10,63 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// An agreement and an outside decision also get the sides that people state or correct afterwards
-// (docs/rules/agreements.md). A vote never does, because its count may depend on them.
+// An outcome gets the sides that people state or correct afterwards, unless they could change its result
+// (docs/rules/agreements.md, "Sides that are stated afterwards").
 
-// followsPeople reports whether later sides and merges reach the decision.
+// SideUpdate says which of the sides that a meeting or an outcome has copied are due to be replaced.
+type SideUpdate struct {
+	// Roll has today's sides.
+	Roll Roll
+	// HasChanged reports whether a person has taken another side since the meeting, which is no correction.
+	HasChanged func(participant string) bool
+	// Restated has the people whose hidden side is recorded even if it stays the same. Members would otherwise see from
+	// the numbers of the entries whether it did.
+	Restated []string
+}
+
+// IsDue reports whether a person's recorded side must be replaced by today's.
+func (u SideUpdate) IsDue(participant string, recorded Capacity) bool {
+	today, isMember := u.Roll(participant)
+	if !isMember || recorded != (Capacity{}) && u.HasChanged(participant) {
+		return false
+	}
+	return today != recorded || slices.Contains(u.Restated, participant)
+}
+
+// followsPeople reports whether later sides and merges can reach the decision.
 func (s *State) followsPeople() bool {
-	return s.Phase == Closed && WithoutVote(s.Charter.GetRule()) && s.heldInTavolo
+	return s.Phase == Closed && s.heldInTavolo && (WithoutVote(s.Charter.GetRule()) || !s.DependsOnSides())
 }
 
-// AddSides returns the event that gives the decision the sides that it lacks, or nil. sideless lists the attendees whom
-// the attendance has without a side.
-func (s *State) AddSides(roll Roll, sideless []string) *eventv1.SidesAdded {
-	if !s.followsPeople() {
-		return nil
-	}
-
-	stillLacksSide := func(participant string) bool {
-		side, _ := roll(participant)
-		return side == Capacity{}
-	}
-	return sidesEvent(slices.DeleteFunc(s.withoutSide(sideless), stillLacksSide), roll)
-}
-
-// CorrectSides returns the event that replaces the sides which people have changed since the decision, or nil. A side
-// stays if the quorum needed it. The person who has just answered is in the event even if her side is the same.
-func (s *State) CorrectSides(roll Roll, answered string) *eventv1.SidesAdded {
-	if !s.followsPeople() || s.countsAllSides() {
-		return nil
-	}
-
+// RecordedSides returns the side that the outcome has for each of its people. attendees has those of the attendance.
+func (s *State) RecordedSides(attendees map[string]Capacity) map[string]Capacity {
 	recorded := map[string]Capacity{}
+	maps.Copy(recorded, attendees)
 	maps.Copy(recorded, s.AddedSides)
 	for _, elector := range s.Electors {
 		recorded[elector.Participant] = StatedCapacity(elector)
 	}
+	return recorded
+}
 
-	var changed []string
+// FollowSides returns the event that brings the outcome's sides up to date, or nil. A side stays if a quorum needed it.
+func (s *State) FollowSides(update SideUpdate, attendees map[string]Capacity) *eventv1.SidesAdded {
+	if !s.followsPeople() {
+		return nil
+	}
+
+	var due []string
+	recorded := s.RecordedSides(attendees)
+	mayReplace := func(participant string) bool {
+		return recorded[participant] == Capacity{} || !CountsSides(s.Charter.GetRule()) ||
+			!s.countsAllSides() && s.isQuorateWithoutSidesOf(append(slices.Clip(due), participant)...)
+	}
 	for _, participant := range slices.Sorted(maps.Keys(recorded)) {
-		side, isMember := roll(participant)
-		isChanged := isMember && recorded[participant] != (Capacity{}) && recorded[participant] != side
-		if (isChanged || participant == answered) && s.isQuorateWithoutSidesOf(append(slices.Clip(changed), participant)...) {
-			changed = append(changed, participant)
+		if update.IsDue(participant, recorded[participant]) && mayReplace(participant) {
+			due = append(due, participant)
 		}
 	}
-	return sidesEvent(changed, roll)
+	return sidesEvent(due, update.Roll)
 }
 
 // isQuorateWithoutSidesOf does not count the sides that were added or corrected either, because they may be hidden.
@@ -84,21 +97,7 @@ func sidesEvent(people []string, roll Roll) *eventv1.SidesAdded {
 	return event
 }
 
-func (s *State) withoutSide(attendees []string) (people []string) {
-	for _, elector := range s.Electors {
-		if elector.Constituency == "" && !elector.EmployedByDepartment && len(elector.SpeaksFor) == 0 {
-			people = append(people, elector.Participant)
-		}
-	}
-	for _, attendee := range attendees {
-		if s.AddedSides[attendee] == (Capacity{}) && s.electorByID(attendee) == nil {
-			people = append(people, attendee)
-		}
-	}
-	return people
-}
-
-func (s *State) foldAddedSides(e *eventv1.SidesAdded) {
+func (s *State) foldAddedSides(e *eventv1.SidesAdded, seq uint64) {
 	added := map[string]Capacity{}
 	maps.Copy(added, s.AddedSides)
 	for _, side := range e.Sides {
@@ -112,6 +111,7 @@ func (s *State) foldAddedSides(e *eventv1.SidesAdded) {
 		electors = slices.Clone(electors)
 		for i, elector := range electors {
 			if side, isAdded := added[elector.Participant]; isAdded {
+				s.SidesChanged = s.SidesChanged || side != StatedCapacity(elector) && !WithoutVote(s.Charter.GetRule())
 				electors[i] = proto.CloneOf(elector)
 				side.Hidden = elector.SideHidden // the quorum of an agreement stays as it was counted
 				side.copyTo(electors[i])
@@ -121,4 +121,8 @@ func (s *State) foldAddedSides(e *eventv1.SidesAdded) {
 	}
 	s.Electors, s.AtOpening = withSides(s.Electors), withSides(s.AtOpening)
 	s.AddedSides = added
+
+	if e.RaisesRole {
+		s.RaisedBySideSeqs = append(slices.Clip(s.RaisedBySideSeqs), seq)
+	}
 }

@@ -9,7 +9,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func TestAddSides_GivesEachMissingSideOnce(t *testing.T) {
+func TestFollowSides_GivesEachMissingSideOnce(t *testing.T) {
 	t.Parallel()
 
 	sideless := func(e *eventv1.Elector) { e.Constituency = "" }
@@ -21,6 +21,9 @@ func TestAddSides_GivesEachMissingSideOnce(t *testing.T) {
 	got := func(participant string) *eventv1.SidesAdded {
 		return &eventv1.SidesAdded{Sides: []*eventv1.AddedSide{{Participant: participant, Constituency: "user"}}}
 	}
+
+	needsUsers := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Requires: []string{"user"}}
+	update := decision.SideUpdate{Roll: roll, HasChanged: func(string) bool { return false }}
 
 	const noEvent = "no event"
 	for name, test := range map[string]struct {
@@ -34,11 +37,15 @@ func TestAddSides_GivesEachMissingSideOnce(t *testing.T) {
 		"after an earlier version's wait":      {agreed.Given(&eventv1.SidesAdded{MoreAwaited: true}), nil, "u1"},
 		"an attendee gets hers only once":      {agreed.Given(got("u3")), []string{"u3"}, "u1"},
 		"a voter gets hers only once":          {agreed.Given(got("u1")), nil, noEvent},
-		"a vote":                               {recorded(noteTaker, simple), nil, noEvent},
+		"a vote":                               {recorded(noteTaker, simple), nil, "u1"},
+		"a vote that counts sides":             {recorded(noteTaker, needsUsers), nil, noEvent},
 		"past minutes":                         {recorded(importer, byAgreement), nil, noEvent},
 	} {
-		got := noEvent
-		if added := test.outcome.State().AddSides(roll, test.attendees); added != nil {
+		got, attendees := noEvent, map[string]decision.Capacity{}
+		for _, attendee := range test.attendees {
+			attendees[attendee] = decision.Capacity{}
+		}
+		if added := test.outcome.State().FollowSides(update, attendees); added != nil {
 			var people []string
 			for _, side := range added.Sides {
 				people = append(people, side.Participant)

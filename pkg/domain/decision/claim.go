@@ -14,7 +14,8 @@ import (
 )
 
 // This file handles claims: a voter says, after the close, that their ballot was recorded wrongly. The ballot is
-// corrected once enough other people agree. docs/rules/ownership.md defines who has to agree.
+// corrected once enough other people agree. docs/rules/ownership.md defines who has to agree. A person who has
+// two ballots asks in the same way, and keeps only the one that she claims.
 //
 //	ContestMinutes with a ballot ──► disputed ──AnswerBallotClaim──► enough agree: BallotCorrected, DisputeSettled
 
@@ -35,6 +36,8 @@ type CorrectedBallot struct {
 	Before, After Ballot
 	// CountedBefore and CountedAfter are the results of the vote before and after the correction.
 	CountedBefore, CountedAfter *eventv1.VotingClosed
+	// WasCountedTwice is true if After has replaced two ballots.
+	WasCountedTwice bool
 	// Agreed lists the participants who confirmed that the ballot had been recorded wrongly.
 	Agreed []string
 	// At is when the ballot was corrected.
@@ -62,20 +65,22 @@ func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*
 
 	requested := proto.CloneOf(c.Ballot)
 	countedBallot, voted := s.Ballots[c.By]
+	duplicates := s.secondBallotsOf(c.By)
+	hasOwnBallot := slices.ContainsFunc(append(duplicates, c.By), func(seat string) bool { return s.Ballots[seat].SignedIn() })
 	switch {
 	case s.Charter.GetSecret():
 		return nil, decider.Refuse("decision/ballots-are-secret")
 	case !voted:
 		return nil, decider.Refuse("decision/claim-without-ballot", "participant", c.By)
 	// Only the voter may dispute a ballot that was cast while signed in.
-	case countedBallot.SignedIn() && actor.GetParticipant() != c.By:
+	case hasOwnBallot && actor.GetParticipant() != c.By:
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.By)
 	}
 
 	if err := s.checkChoice(c.By, requested.Choice, &requested.Selection); err != nil {
 		return nil, err
 	}
-	if countedBallot.Same(Ballot{Choice: requested.Choice, Selection: requested.Selection}) {
+	if len(duplicates) == 0 && countedBallot.Same(Ballot{Choice: requested.Choice, Selection: requested.Selection}) {
 		return nil, decider.Refuse("decision/claim-says-the-same", "participant", c.By)
 	}
 
@@ -118,15 +123,12 @@ func reliesOnOutcome(a Act) bool {
 // confirm. Otherwise one confirmation is enough, from anyone who voted or was present.
 func (s *State) Recount(voter string, claim *Claim) Recount {
 	correctedResult := s.resultWithCorrectedBallot(voter, claim)
-	changesOutcome := correctedResult.Outcome != s.Outcome
-	if optionResult := correctedResult.Among; optionResult != nil {
-		sameOptions := slices.Equal(optionResult.Winners, s.Winners) && slices.Equal(optionResult.Tied, s.Tied)
-		changesOutcome = changesOutcome || !sameOptions
-	}
+	changesOutcome := s.isChangedBy(correctedResult)
 
+	claimants := append(s.secondBallotsOf(voter), voter, claim.WrittenBy)
 	var otherVoters, votedOrPresent []string
 	for _, elector := range s.Electors {
-		if elector.Participant == voter || elector.Participant == claim.WrittenBy {
+		if slices.Contains(claimants, elector.Participant) {
 			continue // whoever made or entered the claim cannot confirm it
 		}
 		_, hasBallot := s.Ballots[elector.Participant]
@@ -144,13 +146,25 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 	return Recount{Result: correctedResult, Changes: changesOutcome, Asked: votedOrPresent, Needed: 1}
 }
 
+// isChangedBy reports whether a result has another outcome or other winners than the vote.
+func (s *State) isChangedBy(result Result) bool {
+	among := result.Among
+	return result.Outcome != s.Outcome ||
+		among != nil && !(slices.Equal(among.Winners, s.Winners) && slices.Equal(among.Tied, s.Tied))
+}
+
 func (s *State) resultWithCorrectedBallot(voter string, claim *Claim) Result {
 	hypothetical := s.Clone()
-	hypothetical.Acts = slices.DeleteFunc(hypothetical.Acts, func(a Act) bool { return a.Late })
+	hypothetical.countOnce(voter)
 	ballot := hypothetical.Ballots[voter]
 	ballot.Choice, ballot.Selection = claim.Choice, claim.Selection
 	hypothetical.Ballots[voter] = ballot
+	return s.resultOf(hypothetical)
+}
 
+// resultOf counts a changed clone of the vote as at its close. It modifies the clone.
+func (s *State) resultOf(hypothetical *State) Result {
+	hypothetical.Acts = slices.DeleteFunc(hypothetical.Acts, func(a Act) bool { return a.Late })
 	recounted := hypothetical.outcome(s.StatedOutcome)
 	if !s.wasDecidedByDraw() {
 		return recounted
@@ -260,6 +274,8 @@ func (c *Claim) withAnswer(e *eventv1.BallotClaimAnswered) *Claim {
 // foldBallotCorrection leaves the voter's dispute open; the DisputeSettled event that follows ends it.
 func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact) {
 	oldBallot := s.Ballots[e.Participant]
+	wasCountedTwice := len(s.secondBallotsOf(e.Participant)) > 0
+	s.countOnce(e.Participant)
 	newBallot := oldBallot
 	newBallot.Choice, newBallot.Selection, newBallot.Seq = e.Choice, e.Selection, f.Seq
 	newBallot.Signed, newBallot.EnteredBy = true, ""
@@ -273,7 +289,7 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 	}
 	s.CorrectedBallots = append(slices.Clone(s.CorrectedBallots), CorrectedBallot{
 		Participant: e.Participant, Before: oldBallot, After: newBallot, CountedBefore: resultBefore, CountedAfter: e.Count,
-		Agreed: e.Agreed, At: e.CorrectedAt.AsTime(), Seq: f.Seq,
+		Agreed: e.Agreed, At: e.CorrectedAt.AsTime(), Seq: f.Seq, WasCountedTwice: wasCountedTwice,
 	})
 
 	s.Outcome, s.OutcomeReason, s.Tally = e.Count.GetOutcome(), e.Count.GetReason(), e.Count.GetTally()

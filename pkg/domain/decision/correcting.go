@@ -135,6 +135,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		Comparisons: old.Comparisons, firstSendings: old.firstSendings, AfterReopeningAt: old.AfterReopeningAt,
 		CorrectedTotals: old.totalsAfter(e), Passages: old.Passages, WrittenUpAt: old.WrittenUpAt,
 		ByShownSides: old.ByShownSides, Worded: old.wordedAfter(e, f), proposalIsInternal: old.proposalIsInternal,
+		SidesChanged: old.SidesChanged, RaisedBySideSeqs: old.RaisedBySideSeqs, doubleBallots: old.doubleBallots,
 	}
 	if e.Restatement != nil && s.pendingCorrection != nil {
 		s.beginRestating(&old, e.Restatement)

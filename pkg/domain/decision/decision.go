@@ -166,6 +166,12 @@ type State struct {
 	ShowOfHands bool
 	// AddedSides has the sides that were stated or corrected after the decision, by participant id. Electors has them too.
 	AddedSides map[string]Capacity
+	// SidesChanged is true if a voter is among them. Totals by side would then differ from the earlier ones by her ballot.
+	SidesChanged bool
+	// RaisedBySideSeqs has the log sequences at which another person replaced a stated side, and a role rose.
+	RaisedBySideSeqs []uint64
+	// doubleBallots are those that the count has kept after a merge. See CountedTwice.
+	doubleBallots []*eventv1.DoubleBallot
 	// Answers holds the members' encrypted answers about an agreement until they are counted, oldest first.
 	Answers []decider.Words
 	// AnswersCounted is nil until then. Both survive a correction, so that it cannot remove a denial.

@@ -37,7 +37,7 @@ func changesMinutes(s *State, event *eventv1.Event) bool {
 	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,
 		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_VoteReleased, *eventv1.Event_OutcomeTextErased:
 		return false
-	case *eventv1.Event_ElectorMerged, *eventv1.Event_ElectorSplit:
+	case *eventv1.Event_ElectorMerged, *eventv1.Event_ElectorSplit, *eventv1.Event_DoubleBallotsNoted:
 		return s.Phase != Closed
 	case *eventv1.Event_OutcomeCompared:
 		return e.OutcomeCompared.Item != "" && e.OutcomeCompared.Change != nil
@@ -93,14 +93,16 @@ func evolveFact(s *State, f decider.Fact) {
 		s.foldArrival(e.ElectorJoined, f)
 	case *eventv1.Event_ElectorMerged:
 		s.foldMerge(e.ElectorMerged)
-		s.recountHands()
+		s.recountAfterMerge()
 	case *eventv1.Event_ElectorSplit:
 		s.foldUnmerge(e.ElectorSplit.Participant)
-		s.recountHands()
+		s.recountAfterMerge()
+	case *eventv1.Event_DoubleBallotsNoted:
+		s.doubleBallots = e.DoubleBallotsNoted.Ballots
 	case *eventv1.Event_CapacityNoted:
 		s.foldAffiliation(e.CapacityNoted, f)
 	case *eventv1.Event_SidesAdded:
-		s.foldAddedSides(e.SidesAdded)
+		s.foldAddedSides(e.SidesAdded, f.Seq)
 	case *eventv1.Event_ProxyGiven:
 		s.foldProxy(e.ProxyGiven.Elector)
 	case *eventv1.Event_ProxyTakenBack:

@@ -76,6 +76,7 @@ func (s *State) WithoutSides(known KnownSides) *State {
 		hidden.AtOpening = electorsWithoutSides(s.AtOpening, known)
 	}
 	hidden.Planned = electorsWithoutSides(s.Planned, known)
+	hidden.SidesChanged, hidden.RaisedBySideSeqs = false, nil
 	hidden.AddedSides = maps.Clone(s.AddedSides)
 	maps.DeleteFunc(hidden.AddedSides, func(participant string, side Capacity) bool { return !known.Has(participant, side) })
 	hidden.Rewrites, hidden.Corrected = rewritesWithoutSides(s.Rewrites, known), rewritesWithoutSides(s.Corrected, known)
@@ -186,7 +187,7 @@ func (s *State) removeHiddenVoters(whole *State, known KnownSides) {
 		s.Amendments[i].Objector = ""
 	}
 
-	s.Tally, s.CorrectedBallots, s.secretOptionResult = nil, nil, nil
+	s.Tally, s.CorrectedBallots, s.secretOptionResult, s.doubleBallots = nil, nil, nil, nil
 	s.Box, s.Opened, s.Papers, s.PaperCodes = nil, nil, nil, nil
 	if totals := s.ReportedTotals(); totals != nil {
 		s.Secret = &eventv1.TallyReported{TookPart: slices.DeleteFunc(totals.TookPart, isHidden)}

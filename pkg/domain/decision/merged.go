@@ -14,7 +14,7 @@ import (
 // This file ensures that a person who joined twice, and so has two participant ids, gets only one vote
 // (docs/rules/ownership.md, section 8). The initiative records that the second (duplicate) id was merged into the
 // first. An open vote copies the merge into its own events with its next command, as it does with attendance. A closed
-// formal vote keeps its count, while a show of hands and an outcome without a vote follow until their minutes are approved.
+// one follows in doubleballots.go.
 //
 //	ElectorMerged  removes the second participant; one of two ballots counts, and the person can choose the other
 //	ElectorSplit   restores electors and ballots, except for ballots cast since the merge
@@ -110,67 +110,6 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 	}
 
 	return events
-}
-
-// FollowMerges returns the events that bring a closed outcome of the notebook up to date with the group's merges. It
-// keeps both ids of a person if its quorum needed them. One that counted hidden sides always does, because the choice
-// would tell members about those.
-func (s *State) FollowMerges(room Room) []*eventv1.Event {
-	if s.HasCountedHands() {
-		return s.followMergesOfHands(room)
-	}
-	if !s.followsPeople() || s.countsAllSides() {
-		return nil
-	}
-
-	events := s.mergeEvents(s.asCounted(room), timestamppb.New(s.ClosedAt))
-	if len(events) == 0 || !s.withEvents(events, room).isQuorateWithoutSidesOf() {
-		return nil
-	}
-	return events
-}
-
-// HasCountedHands reports whether the outcome is a closed show of hands with ballots.
-func (s *State) HasCountedHands() bool {
-	return s.Phase == Closed && s.ShowOfHands && len(s.Ballots) > 0
-}
-
-// followMergesOfHands takes away the second ballot of a person who was counted twice. A merge leaves no mark, so it must
-// not change the result, the count of a side, or a ballot in dispute.
-func (s *State) followMergesOfHands(room Room) []*eventv1.Event {
-	if CountsSides(s.Charter.GetRule()) || len(s.Disputes) > 0 {
-		return nil
-	}
-
-	ballotsByPerson := map[string]int{}
-	for voter := range s.Ballots {
-		ballotsByPerson[room.canonicalID(voter)]++
-	}
-
-	room.Merged = maps.Clone(room.Merged)
-	maps.DeleteFunc(room.Merged, func(duplicate, first string) bool {
-		_, duplicateVoted := s.Ballots[duplicate]
-		return s.mergeTarget(duplicate) == "" && (!duplicateVoted || ballotsByPerson[first] < 2)
-	})
-
-	events := s.mergeEvents(s.asCounted(room), timestamppb.New(s.ClosedAt))
-	if len(events) == 0 {
-		return nil
-	}
-	if result := s.withEvents(events, room).count(); result.Outcome != s.Outcome || result.Reason != s.OutcomeReason {
-		return nil
-	}
-	return events
-}
-
-// recountHands follows a merge or a split. Outsiders lose changed totals, because the difference is one person's ballot.
-func (s *State) recountHands() {
-	if !s.HasCountedHands() {
-		return
-	}
-	if tally := s.count().Tally.message(); !proto.Equal(tally, s.Tally) {
-		s.Tally, s.CorrectedTotals = tally, eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
-	}
 }
 
 // earlierMerges returns the facts that tell an outcome which seats of its meeting are duplicates. They precede the

@@ -2,6 +2,7 @@ package initiative
 
 import (
 	"cmp"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -197,7 +198,7 @@ func (s *State) declareCapacity(c *commandv1.DeclareCapacity, actor *eventv1.Act
 
 	return &eventv1.CapacityDeclared{
 		Participant: s.answeringSeat(actor, c.Participant), Constituency: c.Constituency,
-		EmployedByDepartment: c.EmployedByDepartment, Body: organisationKind, SpeaksFor: represented,
+		EmployedByDepartment: c.EmployedByDepartment, Body: organisationKind, SpeaksFor: represented, Corrects: c.Corrects,
 	}, nil
 }
 
@@ -208,9 +209,16 @@ func (s *State) evolveSide(e *eventv1.CapacityDeclared, f decider.Fact) {
 	}
 
 	s.Members[i].Body, s.Members[i].SpeaksFor = e.Body, strings.Join(e.SpeaksFor, " ")
-	s.RecordSide(e.Participant, person.Side{
+
+	earlier := s.PersonOf(e.Participant).Side
+	side := person.Side{
 		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, Source: newSource(f, e.Participant),
-	})
+		SinceSeq: earlier.SinceSeq,
+	}
+	if isChange := earlier.Constituency != "" && !e.Corrects; isChange {
+		side.SinceSeq = cmp.Or(f.Seq, math.MaxUint64) // a commit that is not appended yet comes after all others
+	}
+	s.RecordSide(e.Participant, side)
 }
 
 // codePattern matches the codes that a department can define for its own stakeholder groups and privacy consents.

@@ -13,6 +13,8 @@ type Side struct {
 	Constituency         string
 	EmployedByDepartment bool
 	Source               Source
+	// SinceSeq is the log sequence at which she changed to this side. It is 0 for her first one, and a correction keeps it.
+	SinceSeq uint64
 }
 
 // Consent is the answer to one privacy consent, such as showing her name in the minutes.

@@ -198,18 +198,16 @@ func copyProfile(event *eventv1.ParticipantSeated, profile decision.Capacity) {
 	event.SpeaksFor, event.Guest = profile.Sides(), profile.Guest
 }
 
-// FollowSides returns the facts that give the attendance of an open meeting the sides that people have in their group
-// now. It passes over organisations, because the event cannot say for whom they speak. The person who has just answered
-// gets a fact even if her side is the same.
-func (s *State) FollowSides(roll decision.Roll, answered string) (facts []proto.Message) {
-	if s.Phase != Open {
+// FollowSides returns the facts that bring the sides of the attendance up to date. It passes over organisations, because
+// the event cannot say for whom they speak.
+func (s *State) FollowSides(update decision.SideUpdate) (facts []proto.Message) {
+	if s.Phase != Open && s.Phase != Closed {
 		return nil
 	}
 
 	for _, seat := range s.Seats {
-		side, isMember := roll(seat.Participant)
-		isDue := seat.Capacity != side || seat.Participant == answered
-		if isMember && isDue && seat.SpeaksFor+side.SpeaksFor == "" {
+		side, _ := update.Roll(seat.Participant)
+		if update.IsDue(seat.Participant, seat.Capacity) && seat.SpeaksFor+side.SpeaksFor == "" {
 			facts = append(facts, sideNoted(seat.Participant, side))
 		}
 	}

@@ -91,9 +91,9 @@ func Voters(decision *apiv1.DecisionView) (voters []*eventv1.Elector) {
 	return voters
 }
 
-// countByConstituency returns nil for a secret vote, which has no totals by side.
+// countByConstituency returns nil for a vote that has no totals by side.
 func countByConstituency(decision *apiv1.DecisionView, voters []*eventv1.Elector) map[string]disclosure.Tally {
-	if decision.Charter.GetSecret() {
+	if decision.Charter.GetSecret() || decision.SidesChanged {
 		return nil
 	}
 

@@ -81,6 +81,9 @@ const (
 	// OutcomeChanged means that a correction after the close changed an outcome's kind, addressee, matter, result or
 	// count, raised a side's role, or removed a step on which roles or findings rest.
 	OutcomeChanged Code = "outcome_changed"
+	// SideCorrected means that another person replaced a stated side after the decision, and a side's role rose. Members
+	// could tell whose side it was, so it is never published.
+	SideCorrected Code = "side_corrected"
 )
 
 // Codes lists the codes of all kinds of audit findings, in display order.
@@ -89,7 +92,7 @@ var Codes = []Code{
 	NotCarriedOut, RuleChanged, PeopleAdded, EnteredByStaff, ArrivalTipped, Rerun, VoteCancelled, VoteRepeated,
 	OutcomeDiffers, Rewritten, Relabelled, UnloggedDecision, ClosedEarly, ReplyMissing, AnswerLate, PeopleRemoved,
 	RequestUnsent,
-	SideChanged, AttendanceCorrected, AnswerChanged, OutcomeChanged,
+	SideChanged, AttendanceCorrected, AnswerChanged, OutcomeChanged, SideCorrected,
 }
 
 // Finding is a case that an auditor should look at, such as a vote whose rule was changed shortly before it opened.

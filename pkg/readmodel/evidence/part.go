@@ -364,7 +364,7 @@ func OfDecision(
 		staffEntryFindings(d, roleInput), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d),
 		removedMemberFindings(d), correctionFindings(d, agendaItem, meeting, roleInput, judgements))
 	facts.findings = slices.Concat(facts.findings, sideChangeFindings(d, changes), changedAnswerFindings(d),
-		changedOutcomeFindings(d))
+		changedOutcomeFindings(d), correctedSideFindings(d))
 	if vote.Repeats != "" && !vote.OnSecondCall() { // repeating a vote that missed its quorum is regular
 		repeatFinding := newFinding(VoteRepeated, d, vote.PosedSeq)
 		repeatFinding.Decisions = []string{vote.Repeats, d.ID}

@@ -61,6 +61,18 @@ func sideChangeFindings(d *aggregate.Aggregate, changes RecentChanges) []Finding
 	return []Finding{finding}
 }
 
+func correctedSideFindings(d *aggregate.Aggregate) []Finding {
+	if seqs := d.Decision.RaisedBySideSeqs; len(seqs) > 0 {
+		return []Finding{newFinding(SideCorrected, d, slices.Clone(seqs)...)}
+	}
+	return nil
+}
+
+// ForPublication returns the findings that a report or signed figures may count.
+func ForPublication(findings []Finding) []Finding {
+	return slices.DeleteFunc(findings, func(f Finding) bool { return f.Code == SideCorrected })
+}
+
 func attendanceFindings(meeting *aggregate.Aggregate) []Finding {
 	corrections := meeting.Session.AttendanceCorrections
 	if len(corrections) == 0 {

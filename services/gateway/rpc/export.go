@@ -87,7 +87,7 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 
 	tallies := export.Count(decision)
 	privacyThreshold := export.Thresholds(decision).Current()
-	mayShowTallyPerGroup := tallies.ForEvaluators(privacyThreshold).Sides
+	mayShowTallyPerGroup := tallies.ForEvaluators(privacyThreshold).Sides && !decision.SidesChanged
 	access.WithholdCounts(decision)
 	if !mayShowTallyPerGroup {
 		decision.Ballots = nil

@@ -22,7 +22,8 @@ const droppedByCopy: Record<string, Record<string, string>> = {
   },
   "It belongs to a formal vote, which needs the server.": {
     DecisionView: `round consentRound cancelledAt cancelledBecause arrived options lot box keyLost paperCodes
-      comparable turnout reworded amendedInRound removed lapsedProxies replacedBallots`,
+      comparable turnout reworded amendedInRound removed lapsedProxies replacedBallots countedTwice
+      sidesChanged`,
     Rule: `veto requiresFor chair holder options requires minSupport dots most counting places secondCall
       call`,
     Charter: "secret precommittedBy rolePromised roleAsked electorate boxed",

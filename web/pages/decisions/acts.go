@@ -44,6 +44,10 @@ var (
 		Title: "page/do-claim", Explanation: "page/do-claim-what", Button: "page/do-claim-yes",
 		Readers: "page/who-reads-claim",
 	})
+	actionClaimOneBallot = forms.DeclareAct("claim-once", forms.TextKeys{
+		Title: "page/do-claim-once", Explanation: "page/do-claim-what", Button: "page/do-claim-yes",
+		Readers: "page/who-reads-claim",
+	})
 	actionAcceptMiscountClaim = forms.DeclareAct("claim-right", forms.TextKeys{
 		Title: "page/do-confirm", Explanation: "page/do-confirm-what", Button: "page/do-confirm-yes",
 	})
@@ -146,13 +150,18 @@ func (b Builder) addDisputeForms(addForm func(changeForm), reader forms.Viewer, 
 }
 
 func (b Builder) addMiscountClaimForms(addForm func(changeForm), voterID string) {
+	action := actionClaimMiscount
+	if slices.Contains(b.Decision.CountedTwice, voterID) {
+		action = actionClaimOneBallot
+	}
+
 	for _, ballot := range b.Decision.Ballots {
 		if ballot.Participant != voterID || ballot.Choice == eventv1.Choice_CHOICE_UNSPECIFIED {
 			continue
 		}
 		for _, formValue := range choiceValues {
-			if claimed := choiceByFormValue[formValue]; claimed != ballot.Choice {
-				addForm(changeForm{action: actionClaimMiscount, subject: formValue, placeholders: []any{
+			if claimed := choiceByFormValue[formValue]; claimed != ballot.Choice || action == actionClaimOneBallot {
+				addForm(changeForm{action: action, subject: formValue, placeholders: []any{
 					"choice", choiceName(b.Locale, b.Decision, claimed),
 					"counted", choiceName(b.Locale, b.Decision, ballot.Choice),
 				}})

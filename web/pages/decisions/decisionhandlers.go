@@ -256,7 +256,7 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 		return &commandv1.CancelVoting{Workspace: workspace, Decision: id, Reason: text}
 	case actionDisputeMinutes:
 		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Text: text}
-	case actionClaimMiscount:
+	case actionClaimMiscount, actionClaimOneBallot:
 		claimedVote := &eventv1.BallotClaim{Choice: choiceByFormValue[form.Subject]}
 		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Ballot: claimedVote}
 	case actionAcceptMiscountClaim, actionRejectMiscountClaim:

@@ -26,6 +26,9 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
 	}
 
+	if note := b.DoubleBallotNote(); note != "" {
+		blocks = append(blocks, doc.Notice(note))
+	}
 	blocks = append(blocks, b.ballotCorrectionNotices()...)
 	if !b.Anonymous {
 		blocks = append(blocks, b.endedDisputeNotes()...)
@@ -35,6 +38,14 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 	}
 
 	return blocks
+}
+
+// DoubleBallotNote says why a vote has more ballots than people, or is empty. It names no one.
+func (b Builder) DoubleBallotNote() string {
+	if len(b.Decision.CountedTwice) == 0 {
+		return ""
+	}
+	return b.Say("page/counted-twice", "n", len(b.Decision.CountedTwice))
 }
 
 func (b Builder) endedDisputeNotes() (notes []doc.Block) {

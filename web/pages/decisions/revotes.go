@@ -1,6 +1,8 @@
 package decisions
 
 import (
+	"slices"
+
 	"tavolo/pkg/formats/doc"
 	"tavolo/pkg/wording/rulenotes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -46,7 +48,11 @@ func (b Builder) ballotCorrectionNotices() (blocks []doc.Block) {
 			continue
 		}
 
-		details := b.Say("page/ballot-corrected-what",
+		detailsKey := "page/ballot-corrected-what"
+		if correction.WasCountedTwice {
+			detailsKey = "page/ballot-counted-once"
+		}
+		details := b.Say(detailsKey,
 			"who", b.Name(correction.Participant),
 			"choice", b.ballotText(correction.Choice, correction.Selection),
 			"counted", b.ballotText(correction.Counted, correction.CountedSelection))
@@ -87,6 +93,10 @@ func (b Builder) resultText(outcome eventv1.Outcome, tally *eventv1.Tally, winne
 
 func (b Builder) miscountClaimText(dispute *apiv1.OpenDisputeView) string {
 	claimedVote := b.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection)
+	if slices.Contains(b.Decision.CountedTwice, dispute.By) {
+		return b.Say("page/claim-says-once", "who", b.Name(dispute.By), "choice", claimedVote)
+	}
+
 	countedVote := b.ballotText(dispute.Ballot.Counted, dispute.Ballot.CountedSelection)
 	return b.Say("page/claim-says", "who", b.Name(dispute.By), "choice", claimedVote, "counted", countedVote)
 }

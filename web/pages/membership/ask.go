@@ -230,9 +230,16 @@ func (p roster) answerPage(member *apiv1.ParticipantView, code string, form url.
 		value = chosen.value
 	}
 	page.Title, page.Questions = title(q.label), []radioGroup{p.radioGroup(q, value)}
+	if replacesSide(q, member) {
+		page.Questions = append(page.Questions, p.radioGroups(form, reasonQuestion)...)
+	}
 	page.Note = p.Say("page/person-told-today")
 
 	return page, nil
+}
+
+func replacesSide(q question, member *apiv1.ParticipantView) bool {
+	return q.code == sideQuestion.code && member.Constituency != ""
 }
 
 func showAnswer(r *site.Request, people roster, member *apiv1.ParticipantView) error {
@@ -256,10 +263,11 @@ func saveAnswer(r *site.Request, people roster, member *apiv1.ParticipantView) e
 	var command proto.Message
 	if q, isQuestion := findQuestion(r.PathValue("topic")); isQuestion {
 		chosen, ok := q.submitted(form)
-		if !ok {
+		_, hasReason := reasonQuestion.submitted(form)
+		if !ok || replacesSide(q, member) && chosen.value != q.answer(member) && !hasReason {
 			return page.showUnanswered(r)
 		}
-		command = people.recordAnswer(member, chosen)
+		command = people.recordAnswer(member, chosen, form)
 	} else {
 		name, err := rpc.CheckName(form.Get("name"))
 		if err != nil {

@@ -225,7 +225,7 @@ func savePrivateStep(r *site.Request, people roster) error {
 			continue
 		}
 
-		receipt, err := sendForm(r, form, people.recordAnswer(member, chosen))
+		receipt, err := sendForm(r, form, people.recordAnswer(member, chosen, form))
 		if err != nil {
 			return page.showRefused(r, err)
 		}

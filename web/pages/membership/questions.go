@@ -3,6 +3,7 @@ package membership
 import (
 	"cmp"
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -42,6 +43,8 @@ const (
 	sideUnsaid = "-"
 	// employedSuffix follows the side of a member whom the department employs.
 	employedSuffix = "+employed"
+	// sideWasWrong is the answer to reasonQuestion that makes a new side a correction.
+	sideWasWrong = "mistake"
 	// researchVersion is the wording of the consent that names evaluators. The client has a copy in entering/answer.ts.
 	researchVersion = 5
 )
@@ -73,6 +76,15 @@ var sideQuestion = question{
 		return cmp.Or(member.Constituency, sideUnsaid)
 	},
 	source: sideSource,
+}
+
+// reasonQuestion follows sideQuestion if the member has a side already.
+var reasonQuestion = question{
+	code: "reason", legend: "page/side-reason",
+	choices: []choice{
+		{value: sideWasWrong, text: "page/side-mistake", hint: "page/side-mistake-hint"},
+		{value: "change", text: "page/side-change", hint: "page/side-change-hint"},
+	},
 }
 
 var minutesQuestion = consentQuestion("minutes", "page/person-minutes", "page/person-minutes-ask",
@@ -217,7 +229,7 @@ func wordingVersion(consent string) uint32 {
 	return initiative.ConsentsVersion
 }
 
-func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice) proto.Message {
+func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice, form url.Values) proto.Message {
 	if chosen.consents != nil {
 		return &commandv1.StateConsents{
 			Workspace: p.workspace, Initiative: p.initiative(), Participant: member.Participant,
@@ -229,6 +241,7 @@ func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice) proto
 	return &commandv1.DeclareCapacity{
 		Workspace: p.workspace, Initiative: p.initiative(), Participant: member.Participant,
 		Constituency: constituency, EmployedByDepartment: employed, Session: p.runningSession(),
+		Corrects: chosen.value == sideQuestion.answer(member) || form.Get(reasonQuestion.code) == sideWasWrong,
 	}
 }
 

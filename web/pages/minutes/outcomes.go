@@ -128,7 +128,9 @@ func (b builder) howDecided(renderer decisions.Builder) (voteKey string, sentenc
 	}
 
 	totals := renderer.ShownTally()
-	sentences = []string{renderer.SecrecyNote(), totals, b.proxyNote(view, totals), asSentence(renderer.OutcomeReason())}
+	sentences = []string{
+		renderer.SecrecyNote(), totals, b.proxyNote(view, totals), renderer.DoubleBallotNote(), asSentence(renderer.OutcomeReason()),
+	}
 	if view.ShowOfHands && view.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		sentences = []string{b.Say("page/vote-without-totals")}
 	}

@@ -5193,7 +5193,13 @@ type DecisionView struct {
 	// The terms of the vote that its method does not tell. They cover all voters, also where the lists are left out.
 	RuleNotes []v11.RuleNote `protobuf:"varint,700,rep,packed,name=rule_notes,json=ruleNotes,proto3,enum=tavolo.feed.v1.RuleNote" json:"rule_notes,omitempty"`
 	// Its group is public, but the decision belongs to the group's private past; see SetPublication.with_past.
-	StaysPrivate  bool `protobuf:"varint,2100,opt,name=stays_private,json=staysPrivate,proto3" json:"stays_private,omitempty"`
+	StaysPrivate bool `protobuf:"varint,2100,opt,name=stays_private,json=staysPrivate,proto3" json:"stays_private,omitempty"`
+	// Pseudonyms of the people who joined twice, and whose two ballots both count. Each can ask to be counted once, by
+	// ContestMinutes with a ballot, unless the vote is secret.
+	CountedTwice []string `protobuf:"bytes,3800,rep,name=counted_twice,json=countedTwice,proto3" json:"counted_twice,omitempty"`
+	// A voter's constituency was stated or corrected after the close, so no totals by constituency are published. Members
+	// and the public do not get this field.
+	SidesChanged  bool `protobuf:"varint,3801,opt,name=sides_changed,json=sidesChanged,proto3" json:"sides_changed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5805,6 +5811,20 @@ func (x *DecisionView) GetRuleNotes() []v11.RuleNote {
 func (x *DecisionView) GetStaysPrivate() bool {
 	if x != nil {
 		return x.StaysPrivate
+	}
+	return false
+}
+
+func (x *DecisionView) GetCountedTwice() []string {
+	if x != nil {
+		return x.CountedTwice
+	}
+	return nil
+}
+
+func (x *DecisionView) GetSidesChanged() bool {
+	if x != nil {
+		return x.SidesChanged
 	}
 	return false
 }
@@ -7037,9 +7057,11 @@ type CorrectedBallotView struct {
 	// When it was corrected.
 	At *timestamppb.Timestamp `protobuf:"bytes,13,opt,name=at,proto3" json:"at,omitempty"`
 	// Sequence number of the commit that proves it.
-	Sequence      uint64 `protobuf:"varint,14,opt,name=sequence,proto3" json:"sequence,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Sequence uint64 `protobuf:"varint,14,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// She had two ballots, and this one has replaced both.
+	WasCountedTwice bool `protobuf:"varint,3800,opt,name=was_counted_twice,json=wasCountedTwice,proto3" json:"was_counted_twice,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *CorrectedBallotView) Reset() {
@@ -7168,6 +7190,13 @@ func (x *CorrectedBallotView) GetSequence() uint64 {
 		return x.Sequence
 	}
 	return 0
+}
+
+func (x *CorrectedBallotView) GetWasCountedTwice() bool {
+	if x != nil {
+		return x.WasCountedTwice
+	}
+	return false
 }
 
 // DisputeView is an ended dispute about the minutes of a decision.
@@ -8739,6 +8768,8 @@ type RecordedRequest struct {
 	Items []string `protobuf:"bytes,620,rep,name=items,proto3" json:"items,omitempty"`
 	// The response also lists the ids of all decisions of the initiative, which a new standing rule needs.
 	WithDecisions bool `protobuf:"varint,621,opt,name=with_decisions,json=withDecisions,proto3" json:"with_decisions,omitempty"`
+	// The version that the minutes file states. The response says only whether it is the current one.
+	Version       string `protobuf:"bytes,3800,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8820,6 +8851,13 @@ func (x *RecordedRequest) GetWithDecisions() bool {
 		return x.WithDecisions
 	}
 	return false
+}
+
+func (x *RecordedRequest) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
 }
 
 // RecordedResponse holds the recorded version of a session.
@@ -11099,7 +11137,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xee\x1f\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xba \n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11200,7 +11238,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x0fpassages_chosen\x18\xfb\v \x01(\bR\x0epassagesChosen\x128\n" +
 	"\n" +
 	"rule_notes\x18\xbc\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\truleNotes\x12$\n" +
-	"\rstays_private\x18\xb4\x10 \x01(\bR\fstaysPrivate\x1a:\n" +
+	"\rstays_private\x18\xb4\x10 \x01(\bR\fstaysPrivate\x12$\n" +
+	"\rcounted_twice\x18\xd8\x1d \x03(\tR\fcountedTwice\x12$\n" +
+	"\rsides_changed\x18\xd9\x1d \x01(\bR\fsidesChanged\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x06\b\xb7\a\x10\xb8\aR\fawaits_sides\"\xc5\x01\n" +
@@ -11312,7 +11352,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x06agreed\x18\b \x03(\tR\x06agreed\x12\x1c\n" +
 	"\tdisagreed\x18\t \x03(\tR\tdisagreed\x12\x14\n" +
 	"\x05asked\x18\n" +
-	" \x03(\tR\x05asked\"\x9d\x05\n" +
+	" \x03(\tR\x05asked\"\xca\x05\n" +
 	"\x13CorrectedBallotView\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x121\n" +
 	"\acounted\x18\x02 \x01(\x0e2\x17.tavolo.event.v1.ChoiceR\acounted\x12G\n" +
@@ -11328,7 +11368,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\awinners\x18\v \x03(\tR\awinners\x12\x16\n" +
 	"\x06agreed\x18\f \x03(\tR\x06agreed\x12*\n" +
 	"\x02at\x18\r \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1a\n" +
-	"\bsequence\x18\x0e \x01(\x04R\bsequence\"\xbd\x01\n" +
+	"\bsequence\x18\x0e \x01(\x04R\bsequence\x12+\n" +
+	"\x11was_counted_twice\x18\xd8\x1d \x01(\bR\x0fwasCountedTwice\"\xbd\x01\n" +
 	"\vDisputeView\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x1d\n" +
@@ -11448,7 +11489,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"G\n" +
 	"\rLeadsResponse\x12\x1a\n" +
 	"\bsessions\x18\x01 \x03(\tR\bsessions\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xca\x02\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xe5\x02\n" +
 	"\x0fRecordedRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -11458,7 +11499,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tcaught_up\x18\x04 \x01(\bR\bcaughtUp\x12G\n" +
 	"\bknown_as\x18\xc8\x01 \x03(\v2+.tavolo.api.v1.RecordedRequest.KnownAsEntryR\aknownAs\x12\x15\n" +
 	"\x05items\x18\xec\x04 \x03(\tR\x05items\x12&\n" +
-	"\x0ewith_decisions\x18\xed\x04 \x01(\bR\rwithDecisions\x1a:\n" +
+	"\x0ewith_decisions\x18\xed\x04 \x01(\bR\rwithDecisions\x12\x19\n" +
+	"\aversion\x18\xd8\x1d \x01(\tR\aversion\x1a:\n" +
 	"\fKnownAsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"J\n" +

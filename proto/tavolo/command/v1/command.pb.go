@@ -4603,7 +4603,7 @@ func (x *Enrolment) GetDrawnParticipant() string {
 	return ""
 }
 
-// DeclareCapacity sets a participant's constituency and employment from now on.
+// DeclareCapacity sets a participant's constituency and employment, from the meeting that is running or the next one.
 type DeclareCapacity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -4627,8 +4627,10 @@ type DeclareCapacity struct {
 	// Full ids of the sessions whose minutes are not approved, because they may lack this participant's
 	// constituency, or have a wrong one. The gateway sets them and ignores the client's value.
 	UnapprovedSessions []string `protobuf:"bytes,950,rep,name=unapproved_sessions,json=unapprovedSessions,proto3" json:"unapproved_sessions,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// The earlier answer was a mistake. The new one then takes its place in all meetings whose minutes are not approved.
+	Corrects      bool `protobuf:"varint,3800,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DeclareCapacity) Reset() {
@@ -4722,6 +4724,13 @@ func (x *DeclareCapacity) GetUnapprovedSessions() []string {
 		return x.UnapprovedSessions
 	}
 	return nil
+}
+
+func (x *DeclareCapacity) GetCorrects() bool {
+	if x != nil {
+		return x.Corrects
+	}
+	return false
 }
 
 // NameParticipant changes a participant's displayed name.
@@ -13008,7 +13017,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"speaks_for\x18\a \x03(\tR\tspeaksFor\x12:\n" +
 	"\bconsents\x18x \x03(\v2\x1e.tavolo.event.v1.ConsentStatedR\bconsents\x12\x15\n" +
 	"\x05guest\x18\x98\a \x01(\bR\x05guest\x12,\n" +
-	"\x11drawn_participant\x18\x99\a \x01(\tR\x10drawnParticipant\"\xca\x02\n" +
+	"\x11drawn_participant\x18\x99\a \x01(\tR\x10drawnParticipant\"\xe7\x02\n" +
 	"\x0fDeclareCapacity\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -13021,7 +13030,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
 	"speaks_for\x18\a \x03(\tR\tspeaksFor\x12\x18\n" +
 	"\asession\x18\b \x01(\tR\asession\x120\n" +
-	"\x13unapproved_sessions\x18\xb6\a \x03(\tR\x12unapprovedSessions\"\xaf\x01\n" +
+	"\x13unapproved_sessions\x18\xb6\a \x03(\tR\x12unapprovedSessions\x12\x1b\n" +
+	"\bcorrects\x18\xd8\x1d \x01(\bR\bcorrects\"\xaf\x01\n" +
 	"\x0fNameParticipant\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

@@ -323,14 +323,15 @@ func (x *SpokeInRound) GetParticipant() string {
 	return ""
 }
 
-// SidesAdded gives an agreement or an outside decision the constituencies that people stated only afterwards, or
-// corrected before the session closed. It is dated at the decision.
+// SidesAdded gives an outcome the constituencies that people stated or corrected afterwards. It is dated at the decision.
 type SidesAdded struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The new constituencies.
 	Sides []*AddedSide `protobuf:"bytes,1,rep,name=sides,proto3" json:"sides,omitempty"`
 	// Further attendees had not been asked. Only version 1.8.0 and earlier ones set it.
-	MoreAwaited   bool `protobuf:"varint,2,opt,name=more_awaited,json=moreAwaited,proto3" json:"more_awaited,omitempty"`
+	MoreAwaited bool `protobuf:"varint,2,opt,name=more_awaited,json=moreAwaited,proto3" json:"more_awaited,omitempty"`
+	// Another person has replaced a stated constituency, and that has raised the role of a constituency.
+	RaisesRole    bool `protobuf:"varint,3800,opt,name=raises_role,json=raisesRole,proto3" json:"raises_role,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -375,6 +376,13 @@ func (x *SidesAdded) GetSides() []*AddedSide {
 func (x *SidesAdded) GetMoreAwaited() bool {
 	if x != nil {
 		return x.MoreAwaited
+	}
+	return false
+}
+
+func (x *SidesAdded) GetRaisesRole() bool {
+	if x != nil {
+		return x.RaisesRole
 	}
 	return false
 }
@@ -476,11 +484,13 @@ const file_tavolo_event_v1_agreement_proto_rawDesc = "" +
 	"_confirmedB\t\n" +
 	"\a_denied\"0\n" +
 	"\fSpokeInRound\x12 \n" +
-	"\vparticipant\x18\x01 \x01(\tR\vparticipant\"a\n" +
+	"\vparticipant\x18\x01 \x01(\tR\vparticipant\"\x83\x01\n" +
 	"\n" +
 	"SidesAdded\x120\n" +
 	"\x05sides\x18\x01 \x03(\v2\x1a.tavolo.event.v1.AddedSideR\x05sides\x12!\n" +
-	"\fmore_awaited\x18\x02 \x01(\bR\vmoreAwaited\"\xa6\x01\n" +
+	"\fmore_awaited\x18\x02 \x01(\bR\vmoreAwaited\x12 \n" +
+	"\vraises_role\x18\xd8\x1d \x01(\bR\n" +
+	"raisesRole\"\xa6\x01\n" +
 	"\tAddedSide\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\"\n" +
 	"\fconstituency\x18\x02 \x01(\tR\fconstituency\x124\n" +

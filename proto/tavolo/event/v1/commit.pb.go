@@ -476,6 +476,7 @@ type Event struct {
 	//	*Event_SeatsSplit
 	//	*Event_ElectorMerged
 	//	*Event_ElectorSplit
+	//	*Event_DoubleBallotsNoted
 	//	*Event_DatesAnswerMerged
 	//	*Event_QuestionnaireCreated
 	//	*Event_QuestionsSet
@@ -1792,6 +1793,15 @@ func (x *Event) GetElectorSplit() *ElectorSplit {
 	return nil
 }
 
+func (x *Event) GetDoubleBallotsNoted() *DoubleBallotsNoted {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_DoubleBallotsNoted); ok {
+			return x.DoubleBallotsNoted
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetDatesAnswerMerged() *DatesAnswerMerged {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_DatesAnswerMerged); ok {
@@ -2979,6 +2989,11 @@ type Event_ElectorSplit struct {
 	ElectorSplit *ElectorSplit `protobuf:"bytes,143,opt,name=elector_split,json=electorSplit,proto3,oneof"`
 }
 
+type Event_DoubleBallotsNoted struct {
+	// See DoubleBallotsNoted.
+	DoubleBallotsNoted *DoubleBallotsNoted `protobuf:"bytes,3800,opt,name=double_ballots_noted,json=doubleBallotsNoted,proto3,oneof"`
+}
+
 type Event_DatesAnswerMerged struct {
 	// See DatesAnswerMerged.
 	DatesAnswerMerged *DatesAnswerMerged `protobuf:"bytes,144,opt,name=dates_answer_merged,json=datesAnswerMerged,proto3,oneof"`
@@ -3533,6 +3548,8 @@ func (*Event_ElectorMerged) isEvent_Fact() {}
 
 func (*Event_ElectorSplit) isEvent_Fact() {}
 
+func (*Event_DoubleBallotsNoted) isEvent_Fact() {}
+
 func (*Event_DatesAnswerMerged) isEvent_Fact() {}
 
 func (*Event_QuestionnaireCreated) isEvent_Fact() {}
@@ -3758,7 +3775,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
 	"\aby_card\x18x \x01(\bR\x06byCard\x12\x12\n" +
-	"\x04seat\x18y \x01(\tR\x04seat\"\x8dv\n" +
+	"\x04seat\x18y \x01(\tR\x04seat\"\xe7v\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3917,7 +3934,8 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vseats_split\x18\x8d\x01 \x01(\v2\x1b.tavolo.event.v1.SeatsSplitH\x00R\n" +
 	"seatsSplit\x12H\n" +
 	"\x0eelector_merged\x18\x8e\x01 \x01(\v2\x1e.tavolo.event.v1.ElectorMergedH\x00R\relectorMerged\x12E\n" +
-	"\relector_split\x18\x8f\x01 \x01(\v2\x1d.tavolo.event.v1.ElectorSplitH\x00R\felectorSplit\x12U\n" +
+	"\relector_split\x18\x8f\x01 \x01(\v2\x1d.tavolo.event.v1.ElectorSplitH\x00R\felectorSplit\x12X\n" +
+	"\x14double_ballots_noted\x18\xd8\x1d \x01(\v2#.tavolo.event.v1.DoubleBallotsNotedH\x00R\x12doubleBallotsNoted\x12U\n" +
 	"\x13dates_answer_merged\x18\x90\x01 \x01(\v2\".tavolo.event.v1.DatesAnswerMergedH\x00R\x11datesAnswerMerged\x12]\n" +
 	"\x15questionnaire_created\x18\xe8\x02 \x01(\v2%.tavolo.event.v1.QuestionnaireCreatedH\x00R\x14questionnaireCreated\x12E\n" +
 	"\rquestions_set\x18\xe9\x02 \x01(\v2\x1d.tavolo.event.v1.QuestionsSetH\x00R\fquestionsSet\x12Z\n" +
@@ -4148,63 +4166,64 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*SeatsSplit)(nil),               // 136: tavolo.event.v1.SeatsSplit
 	(*ElectorMerged)(nil),            // 137: tavolo.event.v1.ElectorMerged
 	(*ElectorSplit)(nil),             // 138: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 139: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 140: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 141: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 142: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 143: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 144: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 145: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 146: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 147: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 148: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 149: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 150: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 151: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 152: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 153: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 154: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 155: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 156: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 157: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 158: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 159: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 160: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 161: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 162: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 163: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 164: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 165: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 166: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 167: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 168: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 169: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 170: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 171: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 172: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 173: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 174: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 175: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 176: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 177: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 178: tavolo.event.v1.ManagementNamed
-	(*LetterheadWritten)(nil),        // 179: tavolo.event.v1.LetterheadWritten
-	(*RequestExplained)(nil),         // 180: tavolo.event.v1.RequestExplained
-	(*LetterSent)(nil),               // 181: tavolo.event.v1.LetterSent
-	(*LetterLinked)(nil),             // 182: tavolo.event.v1.LetterLinked
-	(*LetterLinkRevoked)(nil),        // 183: tavolo.event.v1.LetterLinkRevoked
-	(*LetterTakenBack)(nil),          // 184: tavolo.event.v1.LetterTakenBack
-	(*TaskReviewed)(nil),             // 185: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 186: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 187: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 188: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 189: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 190: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 191: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 192: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 193: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 194: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 195: tavolo.event.v1.WorkingGroupsAssigned
+	(*DoubleBallotsNoted)(nil),       // 139: tavolo.event.v1.DoubleBallotsNoted
+	(*DatesAnswerMerged)(nil),        // 140: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 141: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 142: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 143: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 144: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 145: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 146: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 147: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 148: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 149: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 150: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 151: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 152: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 153: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 154: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 155: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 156: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 157: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 158: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 159: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 160: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 161: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 162: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 163: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 164: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 165: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 166: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 167: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 168: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 169: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 170: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 171: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 172: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 173: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 174: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 175: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 176: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 177: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 178: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 179: tavolo.event.v1.ManagementNamed
+	(*LetterheadWritten)(nil),        // 180: tavolo.event.v1.LetterheadWritten
+	(*RequestExplained)(nil),         // 181: tavolo.event.v1.RequestExplained
+	(*LetterSent)(nil),               // 182: tavolo.event.v1.LetterSent
+	(*LetterLinked)(nil),             // 183: tavolo.event.v1.LetterLinked
+	(*LetterLinkRevoked)(nil),        // 184: tavolo.event.v1.LetterLinkRevoked
+	(*LetterTakenBack)(nil),          // 185: tavolo.event.v1.LetterTakenBack
+	(*TaskReviewed)(nil),             // 186: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 187: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 188: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 189: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 190: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 191: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 192: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 193: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 194: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 195: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 196: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -4346,71 +4365,72 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	136, // 136: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
 	137, // 137: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
 	138, // 138: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	139, // 139: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	140, // 140: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	141, // 141: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	142, // 142: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	143, // 143: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	144, // 144: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	145, // 145: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	146, // 146: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	147, // 147: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	148, // 148: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	149, // 149: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	150, // 150: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	151, // 151: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	152, // 152: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	153, // 153: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	154, // 154: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	155, // 155: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	156, // 156: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	157, // 157: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	158, // 158: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	159, // 159: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	160, // 160: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	161, // 161: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	162, // 162: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	163, // 163: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	164, // 164: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	165, // 165: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	166, // 166: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	167, // 167: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	168, // 168: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	169, // 169: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	170, // 170: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	171, // 171: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	172, // 172: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	173, // 173: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	174, // 174: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	175, // 175: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	176, // 176: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	177, // 177: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	4,   // 178: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
-	178, // 179: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	179, // 180: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	180, // 181: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
-	181, // 182: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
-	182, // 183: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
-	183, // 184: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
-	184, // 185: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
-	185, // 186: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	186, // 187: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	187, // 188: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	188, // 189: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	189, // 190: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	190, // 191: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	191, // 192: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	192, // 193: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	193, // 194: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	194, // 195: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	195, // 196: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	91,  // 197: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
-	2,   // 198: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
-	199, // [199:199] is the sub-list for method output_type
-	199, // [199:199] is the sub-list for method input_type
-	199, // [199:199] is the sub-list for extension type_name
-	199, // [199:199] is the sub-list for extension extendee
-	0,   // [0:199] is the sub-list for field type_name
+	139, // 139: tavolo.event.v1.Event.double_ballots_noted:type_name -> tavolo.event.v1.DoubleBallotsNoted
+	140, // 140: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	141, // 141: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	142, // 142: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	143, // 143: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	144, // 144: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	145, // 145: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	146, // 146: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	147, // 147: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	148, // 148: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	149, // 149: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	150, // 150: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	151, // 151: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	152, // 152: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	153, // 153: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	154, // 154: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	155, // 155: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	156, // 156: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	157, // 157: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	158, // 158: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	159, // 159: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	160, // 160: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	161, // 161: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	162, // 162: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	163, // 163: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	164, // 164: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	165, // 165: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	166, // 166: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	167, // 167: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	168, // 168: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	169, // 169: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	170, // 170: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	171, // 171: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	172, // 172: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	173, // 173: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	174, // 174: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	175, // 175: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	176, // 176: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	177, // 177: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	178, // 178: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	4,   // 179: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
+	179, // 180: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	180, // 181: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	181, // 182: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	182, // 183: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	183, // 184: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	184, // 185: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	185, // 186: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	186, // 187: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	187, // 188: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	188, // 189: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	189, // 190: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	190, // 191: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	191, // 192: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	192, // 193: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	193, // 194: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	194, // 195: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	195, // 196: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	196, // 197: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	91,  // 198: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 199: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	200, // [200:200] is the sub-list for method output_type
+	200, // [200:200] is the sub-list for method input_type
+	200, // [200:200] is the sub-list for extension type_name
+	200, // [200:200] is the sub-list for extension extendee
+	0,   // [0:200] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4574,6 +4594,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_SeatsSplit)(nil),
 		(*Event_ElectorMerged)(nil),
 		(*Event_ElectorSplit)(nil),
+		(*Event_DoubleBallotsNoted)(nil),
 		(*Event_DatesAnswerMerged)(nil),
 		(*Event_QuestionnaireCreated)(nil),
 		(*Event_QuestionsSet)(nil),

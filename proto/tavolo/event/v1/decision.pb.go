@@ -3995,8 +3995,8 @@ func (x *ElectorJoined) GetRoomAsOf() uint64 {
 
 // ElectorMerged merges two lines of the electorate, because the two participants are one person with one vote. The
 // ledger records it with the first command on an open vote after SeatsMerged. An outcome that one commit records whole
-// has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An agreement, an
-// outside decision or a show of hands also gets it after its close, dated at the decision, until the minutes are approved.
+// has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An outcome
+// also gets it after its close, dated at the decision, until the minutes are approved.
 type ElectorMerged struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Pseudonym of the participant who joined later. Their line is removed.
@@ -4060,6 +4060,108 @@ func (x *ElectorMerged) GetElector() *Elector {
 	return nil
 }
 
+// DoubleBallotsNoted lists the ballots that a closed vote counts although their voter has another one in it. It replaces
+// the earlier list, and is dated at the decision.
+type DoubleBallotsNoted struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty: a split has shown that they were two people.
+	Ballots       []*DoubleBallot `protobuf:"bytes,1,rep,name=ballots,proto3" json:"ballots,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DoubleBallotsNoted) Reset() {
+	*x = DoubleBallotsNoted{}
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DoubleBallotsNoted) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DoubleBallotsNoted) ProtoMessage() {}
+
+func (x *DoubleBallotsNoted) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DoubleBallotsNoted.ProtoReflect.Descriptor instead.
+func (*DoubleBallotsNoted) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *DoubleBallotsNoted) GetBallots() []*DoubleBallot {
+	if x != nil {
+		return x.Ballots
+	}
+	return nil
+}
+
+// DoubleBallot names two seats of one person, each with a ballot.
+type DoubleBallot struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Pseudonym of the participant who joined later.
+	Participant string `protobuf:"bytes,1,opt,name=participant,proto3" json:"participant,omitempty"`
+	// Pseudonym of the participant who joined first.
+	Into          string `protobuf:"bytes,2,opt,name=into,proto3" json:"into,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DoubleBallot) Reset() {
+	*x = DoubleBallot{}
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DoubleBallot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DoubleBallot) ProtoMessage() {}
+
+func (x *DoubleBallot) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DoubleBallot.ProtoReflect.Descriptor instead.
+func (*DoubleBallot) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *DoubleBallot) GetParticipant() string {
+	if x != nil {
+		return x.Participant
+	}
+	return ""
+}
+
+func (x *DoubleBallot) GetInto() string {
+	if x != nil {
+		return x.Into
+	}
+	return ""
+}
+
 // ElectorSplit undoes ElectorMerged: it restores the lines and ballots, except for ballots cast since the merge.
 type ElectorSplit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4071,7 +4173,7 @@ type ElectorSplit struct {
 
 func (x *ElectorSplit) Reset() {
 	*x = ElectorSplit{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4083,7 +4185,7 @@ func (x *ElectorSplit) String() string {
 func (*ElectorSplit) ProtoMessage() {}
 
 func (x *ElectorSplit) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4096,7 +4198,7 @@ func (x *ElectorSplit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ElectorSplit.ProtoReflect.Descriptor instead.
 func (*ElectorSplit) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ElectorSplit) GetParticipant() string {
@@ -4117,7 +4219,7 @@ type ProxyGiven struct {
 
 func (x *ProxyGiven) Reset() {
 	*x = ProxyGiven{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4129,7 +4231,7 @@ func (x *ProxyGiven) String() string {
 func (*ProxyGiven) ProtoMessage() {}
 
 func (x *ProxyGiven) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4142,7 +4244,7 @@ func (x *ProxyGiven) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyGiven.ProtoReflect.Descriptor instead.
 func (*ProxyGiven) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ProxyGiven) GetElector() *Elector {
@@ -4165,7 +4267,7 @@ type ProxyTakenBack struct {
 
 func (x *ProxyTakenBack) Reset() {
 	*x = ProxyTakenBack{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4177,7 +4279,7 @@ func (x *ProxyTakenBack) String() string {
 func (*ProxyTakenBack) ProtoMessage() {}
 
 func (x *ProxyTakenBack) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4190,7 +4292,7 @@ func (x *ProxyTakenBack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyTakenBack.ProtoReflect.Descriptor instead.
 func (*ProxyTakenBack) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ProxyTakenBack) GetParticipant() string {
@@ -4227,7 +4329,7 @@ type StandingRuleApplied struct {
 
 func (x *StandingRuleApplied) Reset() {
 	*x = StandingRuleApplied{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4239,7 +4341,7 @@ func (x *StandingRuleApplied) String() string {
 func (*StandingRuleApplied) ProtoMessage() {}
 
 func (x *StandingRuleApplied) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4252,7 +4354,7 @@ func (x *StandingRuleApplied) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandingRuleApplied.ProtoReflect.Descriptor instead.
 func (*StandingRuleApplied) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *StandingRuleApplied) GetRule() *Rule {
@@ -4339,7 +4441,7 @@ type Charter struct {
 
 func (x *Charter) Reset() {
 	*x = Charter{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4351,7 +4453,7 @@ func (x *Charter) String() string {
 func (*Charter) ProtoMessage() {}
 
 func (x *Charter) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4364,7 +4466,7 @@ func (x *Charter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Charter.ProtoReflect.Descriptor instead.
 func (*Charter) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Charter) GetRule() *Rule {
@@ -4526,7 +4628,7 @@ type Electorate struct {
 
 func (x *Electorate) Reset() {
 	*x = Electorate{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4538,7 +4640,7 @@ func (x *Electorate) String() string {
 func (*Electorate) ProtoMessage() {}
 
 func (x *Electorate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4551,7 +4653,7 @@ func (x *Electorate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Electorate.ProtoReflect.Descriptor instead.
 func (*Electorate) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Electorate) GetRule() ElectorateRule {
@@ -4636,7 +4738,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4648,7 +4750,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4661,7 +4763,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Rule) GetMethod() Method {
@@ -4824,7 +4926,7 @@ type SecondCall struct {
 
 func (x *SecondCall) Reset() {
 	*x = SecondCall{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4836,7 +4938,7 @@ func (x *SecondCall) String() string {
 func (*SecondCall) ProtoMessage() {}
 
 func (x *SecondCall) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4849,7 +4951,7 @@ func (x *SecondCall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SecondCall.ProtoReflect.Descriptor instead.
 func (*SecondCall) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *SecondCall) GetQuorum() *Quorum {
@@ -4883,7 +4985,7 @@ type Threshold struct {
 
 func (x *Threshold) Reset() {
 	*x = Threshold{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4895,7 +4997,7 @@ func (x *Threshold) String() string {
 func (*Threshold) ProtoMessage() {}
 
 func (x *Threshold) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4908,7 +5010,7 @@ func (x *Threshold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threshold.ProtoReflect.Descriptor instead.
 func (*Threshold) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Threshold) GetOf() isThreshold_Of {
@@ -4983,7 +5085,7 @@ type Fraction struct {
 
 func (x *Fraction) Reset() {
 	*x = Fraction{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4995,7 +5097,7 @@ func (x *Fraction) String() string {
 func (*Fraction) ProtoMessage() {}
 
 func (x *Fraction) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5008,7 +5110,7 @@ func (x *Fraction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fraction.ProtoReflect.Descriptor instead.
 func (*Fraction) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Fraction) GetNumerator() uint32 {
@@ -5043,7 +5145,7 @@ type Quorum struct {
 
 func (x *Quorum) Reset() {
 	*x = Quorum{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5055,7 +5157,7 @@ func (x *Quorum) String() string {
 func (*Quorum) ProtoMessage() {}
 
 func (x *Quorum) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5068,7 +5170,7 @@ func (x *Quorum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quorum.ProtoReflect.Descriptor instead.
 func (*Quorum) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Quorum) GetCount() uint32 {
@@ -5116,7 +5218,7 @@ type ConstituencyRule struct {
 
 func (x *ConstituencyRule) Reset() {
 	*x = ConstituencyRule{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5128,7 +5230,7 @@ func (x *ConstituencyRule) String() string {
 func (*ConstituencyRule) ProtoMessage() {}
 
 func (x *ConstituencyRule) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5141,7 +5243,7 @@ func (x *ConstituencyRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConstituencyRule.ProtoReflect.Descriptor instead.
 func (*ConstituencyRule) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ConstituencyRule) GetOf() []string {
@@ -5206,7 +5308,7 @@ type Elector struct {
 
 func (x *Elector) Reset() {
 	*x = Elector{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5218,7 +5320,7 @@ func (x *Elector) String() string {
 func (*Elector) ProtoMessage() {}
 
 func (x *Elector) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5231,7 +5333,7 @@ func (x *Elector) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Elector.ProtoReflect.Descriptor instead.
 func (*Elector) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Elector) GetParticipant() string {
@@ -5332,7 +5434,7 @@ type Proxy struct {
 
 func (x *Proxy) Reset() {
 	*x = Proxy{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5344,7 +5446,7 @@ func (x *Proxy) String() string {
 func (*Proxy) ProtoMessage() {}
 
 func (x *Proxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5357,7 +5459,7 @@ func (x *Proxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proxy.ProtoReflect.Descriptor instead.
 func (*Proxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Proxy) GetTo() string {
@@ -5412,7 +5514,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[52]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5424,7 +5526,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[52]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5437,7 +5539,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Tally) GetFor() uint64 {
@@ -5479,7 +5581,7 @@ type ChosenPassages struct {
 
 func (x *ChosenPassages) Reset() {
 	*x = ChosenPassages{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[53]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5491,7 +5593,7 @@ func (x *ChosenPassages) String() string {
 func (*ChosenPassages) ProtoMessage() {}
 
 func (x *ChosenPassages) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[53]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5504,7 +5606,7 @@ func (x *ChosenPassages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChosenPassages.ProtoReflect.Descriptor instead.
 func (*ChosenPassages) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ChosenPassages) GetTexts() []*ChosenPassage {
@@ -5527,7 +5629,7 @@ type ChosenPassage struct {
 
 func (x *ChosenPassage) Reset() {
 	*x = ChosenPassage{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[54]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5539,7 +5641,7 @@ func (x *ChosenPassage) String() string {
 func (*ChosenPassage) ProtoMessage() {}
 
 func (x *ChosenPassage) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[54]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5552,7 +5654,7 @@ func (x *ChosenPassage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChosenPassage.ProtoReflect.Descriptor instead.
 func (*ChosenPassage) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ChosenPassage) GetJointdocument() string {
@@ -5784,7 +5886,12 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\rElectorMerged\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x12\n" +
 	"\x04into\x18\x02 \x01(\tR\x04into\x122\n" +
-	"\aelector\x18\x03 \x01(\v2\x18.tavolo.event.v1.ElectorR\aelector\"0\n" +
+	"\aelector\x18\x03 \x01(\v2\x18.tavolo.event.v1.ElectorR\aelector\"M\n" +
+	"\x12DoubleBallotsNoted\x127\n" +
+	"\aballots\x18\x01 \x03(\v2\x1d.tavolo.event.v1.DoubleBallotR\aballots\"D\n" +
+	"\fDoubleBallot\x12 \n" +
+	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x12\n" +
+	"\x04into\x18\x02 \x01(\tR\x04into\"0\n" +
 	"\fElectorSplit\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\"@\n" +
 	"\n" +
@@ -6080,7 +6187,7 @@ func file_tavolo_event_v1_decision_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 20)
-var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 61)
 var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(Telling)(0),                  // 0: tavolo.event.v1.Telling
 	(CorrectedTotals)(0),          // 1: tavolo.event.v1.CorrectedTotals
@@ -6140,133 +6247,136 @@ var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(*PresenceNoted)(nil),         // 55: tavolo.event.v1.PresenceNoted
 	(*ElectorJoined)(nil),         // 56: tavolo.event.v1.ElectorJoined
 	(*ElectorMerged)(nil),         // 57: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),          // 58: tavolo.event.v1.ElectorSplit
-	(*ProxyGiven)(nil),            // 59: tavolo.event.v1.ProxyGiven
-	(*ProxyTakenBack)(nil),        // 60: tavolo.event.v1.ProxyTakenBack
-	(*StandingRuleApplied)(nil),   // 61: tavolo.event.v1.StandingRuleApplied
-	(*Charter)(nil),               // 62: tavolo.event.v1.Charter
-	(*Electorate)(nil),            // 63: tavolo.event.v1.Electorate
-	(*Rule)(nil),                  // 64: tavolo.event.v1.Rule
-	(*SecondCall)(nil),            // 65: tavolo.event.v1.SecondCall
-	(*Threshold)(nil),             // 66: tavolo.event.v1.Threshold
-	(*Fraction)(nil),              // 67: tavolo.event.v1.Fraction
-	(*Quorum)(nil),                // 68: tavolo.event.v1.Quorum
-	(*ConstituencyRule)(nil),      // 69: tavolo.event.v1.ConstituencyRule
-	(*Elector)(nil),               // 70: tavolo.event.v1.Elector
-	(*Proxy)(nil),                 // 71: tavolo.event.v1.Proxy
-	(*Tally)(nil),                 // 72: tavolo.event.v1.Tally
-	(*ChosenPassages)(nil),        // 73: tavolo.event.v1.ChosenPassages
-	(*ChosenPassage)(nil),         // 74: tavolo.event.v1.ChosenPassage
-	nil,                           // 75: tavolo.event.v1.VotingOpened.UnnamedEntry
-	nil,                           // 76: tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	nil,                           // 77: tavolo.event.v1.TallyReported.ByConstituencyEntry
-	nil,                           // 78: tavolo.event.v1.Quorum.ConstituenciesEntry
-	(*Sealed)(nil),                // 79: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil), // 80: google.protobuf.Timestamp
-	(*PaperKey)(nil),              // 81: tavolo.event.v1.PaperKey
-	(*BallotPaper)(nil),           // 82: tavolo.event.v1.BallotPaper
+	(*DoubleBallotsNoted)(nil),    // 58: tavolo.event.v1.DoubleBallotsNoted
+	(*DoubleBallot)(nil),          // 59: tavolo.event.v1.DoubleBallot
+	(*ElectorSplit)(nil),          // 60: tavolo.event.v1.ElectorSplit
+	(*ProxyGiven)(nil),            // 61: tavolo.event.v1.ProxyGiven
+	(*ProxyTakenBack)(nil),        // 62: tavolo.event.v1.ProxyTakenBack
+	(*StandingRuleApplied)(nil),   // 63: tavolo.event.v1.StandingRuleApplied
+	(*Charter)(nil),               // 64: tavolo.event.v1.Charter
+	(*Electorate)(nil),            // 65: tavolo.event.v1.Electorate
+	(*Rule)(nil),                  // 66: tavolo.event.v1.Rule
+	(*SecondCall)(nil),            // 67: tavolo.event.v1.SecondCall
+	(*Threshold)(nil),             // 68: tavolo.event.v1.Threshold
+	(*Fraction)(nil),              // 69: tavolo.event.v1.Fraction
+	(*Quorum)(nil),                // 70: tavolo.event.v1.Quorum
+	(*ConstituencyRule)(nil),      // 71: tavolo.event.v1.ConstituencyRule
+	(*Elector)(nil),               // 72: tavolo.event.v1.Elector
+	(*Proxy)(nil),                 // 73: tavolo.event.v1.Proxy
+	(*Tally)(nil),                 // 74: tavolo.event.v1.Tally
+	(*ChosenPassages)(nil),        // 75: tavolo.event.v1.ChosenPassages
+	(*ChosenPassage)(nil),         // 76: tavolo.event.v1.ChosenPassage
+	nil,                           // 77: tavolo.event.v1.VotingOpened.UnnamedEntry
+	nil,                           // 78: tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	nil,                           // 79: tavolo.event.v1.TallyReported.ByConstituencyEntry
+	nil,                           // 80: tavolo.event.v1.Quorum.ConstituenciesEntry
+	(*Sealed)(nil),                // 81: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 82: google.protobuf.Timestamp
+	(*PaperKey)(nil),              // 83: tavolo.event.v1.PaperKey
+	(*BallotPaper)(nil),           // 84: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
-	79, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
-	80, // 1: tavolo.event.v1.DecisionPosed.written_up_at:type_name -> google.protobuf.Timestamp
-	73, // 2: tavolo.event.v1.DecisionPosed.passages:type_name -> tavolo.event.v1.ChosenPassages
-	62, // 3: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
-	70, // 4: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
-	79, // 5: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
+	81, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
+	82, // 1: tavolo.event.v1.DecisionPosed.written_up_at:type_name -> google.protobuf.Timestamp
+	75, // 2: tavolo.event.v1.DecisionPosed.passages:type_name -> tavolo.event.v1.ChosenPassages
+	64, // 3: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
+	72, // 4: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
+	81, // 5: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
 	22, // 6: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
-	79, // 7: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
-	79, // 8: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
+	81, // 7: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
+	81, // 8: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
 	24, // 9: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
 	19, // 10: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
-	79, // 11: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
-	70, // 12: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
-	80, // 13: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
-	75, // 14: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
+	81, // 11: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
+	72, // 12: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
+	82, // 13: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
+	77, // 14: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
 	28, // 15: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
-	80, // 16: tavolo.event.v1.VotingOpened.answers_until:type_name -> google.protobuf.Timestamp
-	81, // 17: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
+	82, // 16: tavolo.event.v1.VotingOpened.answers_until:type_name -> google.protobuf.Timestamp
+	83, // 17: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
 	0,  // 18: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
-	76, // 19: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	78, // 19: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
 	30, // 20: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
-	82, // 21: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
+	84, // 21: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
 	15, // 22: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
 	14, // 23: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
 	23, // 24: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
 	15, // 25: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
 	23, // 26: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
-	72, // 27: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
-	77, // 28: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
+	74, // 27: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
+	79, // 28: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
 	30, // 29: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
 	16, // 30: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
 	16, // 31: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
 	17, // 32: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
-	72, // 33: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
+	74, // 33: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
 	16, // 34: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
 	29, // 35: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
 	38, // 36: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
 	18, // 37: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
-	79, // 38: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
-	80, // 39: tavolo.event.v1.ActRecorded.written_at:type_name -> google.protobuf.Timestamp
-	79, // 40: tavolo.event.v1.ActRecorded.ratifier:type_name -> tavolo.event.v1.Sealed
-	79, // 41: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
+	81, // 38: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
+	82, // 39: tavolo.event.v1.ActRecorded.written_at:type_name -> google.protobuf.Timestamp
+	81, // 40: tavolo.event.v1.ActRecorded.ratifier:type_name -> tavolo.event.v1.Sealed
+	81, // 41: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
 	41, // 42: tavolo.event.v1.DecisionCorrected.restatement:type_name -> tavolo.event.v1.Restatement
-	79, // 43: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
-	79, // 44: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
-	79, // 45: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
-	79, // 46: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	79, // 47: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
+	81, // 43: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
+	81, // 44: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
+	81, // 45: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
+	81, // 46: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	81, // 47: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
 	49, // 48: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
 	15, // 49: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
 	23, // 50: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
 	15, // 51: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
 	23, // 52: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
 	35, // 53: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
-	80, // 54: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
-	79, // 55: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
-	79, // 56: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
-	79, // 57: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
+	82, // 54: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
+	81, // 55: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
+	81, // 56: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
+	81, // 57: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
 	2,  // 58: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
-	70, // 59: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
-	70, // 60: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
-	70, // 61: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
-	64, // 62: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
-	80, // 63: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
-	10, // 64: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
-	64, // 65: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
-	9,  // 66: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
-	5,  // 67: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
-	5,  // 68: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
-	63, // 69: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
-	11, // 70: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
-	3,  // 71: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
-	13, // 72: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
-	12, // 73: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
-	6,  // 74: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
-	66, // 75: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
-	7,  // 76: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
-	8,  // 77: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
-	68, // 78: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
-	69, // 79: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	67, // 80: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
-	4,  // 81: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
-	65, // 82: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
-	68, // 83: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
-	67, // 84: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
-	67, // 85: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
-	78, // 86: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
-	66, // 87: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
-	7,  // 88: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
-	12, // 89: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
-	71, // 90: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
-	80, // 91: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
-	74, // 92: tavolo.event.v1.ChosenPassages.texts:type_name -> tavolo.event.v1.ChosenPassage
-	72, // 93: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	72, // 94: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	95, // [95:95] is the sub-list for method output_type
-	95, // [95:95] is the sub-list for method input_type
-	95, // [95:95] is the sub-list for extension type_name
-	95, // [95:95] is the sub-list for extension extendee
-	0,  // [0:95] is the sub-list for field type_name
+	72, // 59: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
+	72, // 60: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
+	59, // 61: tavolo.event.v1.DoubleBallotsNoted.ballots:type_name -> tavolo.event.v1.DoubleBallot
+	72, // 62: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
+	66, // 63: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
+	82, // 64: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
+	10, // 65: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
+	66, // 66: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
+	9,  // 67: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
+	5,  // 68: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
+	5,  // 69: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
+	65, // 70: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
+	11, // 71: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
+	3,  // 72: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
+	13, // 73: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
+	12, // 74: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
+	6,  // 75: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
+	68, // 76: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
+	7,  // 77: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
+	8,  // 78: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
+	70, // 79: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
+	71, // 80: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	69, // 81: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
+	4,  // 82: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
+	67, // 83: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
+	70, // 84: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
+	69, // 85: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
+	69, // 86: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
+	80, // 87: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
+	68, // 88: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
+	7,  // 89: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
+	12, // 90: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
+	73, // 91: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
+	82, // 92: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
+	76, // 93: tavolo.event.v1.ChosenPassages.texts:type_name -> tavolo.event.v1.ChosenPassage
+	74, // 94: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	74, // 95: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	96, // [96:96] is the sub-list for method output_type
+	96, // [96:96] is the sub-list for method input_type
+	96, // [96:96] is the sub-list for extension type_name
+	96, // [96:96] is the sub-list for extension extendee
+	0,  // [0:96] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_decision_proto_init() }
@@ -6276,7 +6386,7 @@ func file_tavolo_event_v1_decision_proto_init() {
 	}
 	file_tavolo_event_v1_blind_proto_init()
 	file_tavolo_event_v1_sealed_proto_init()
-	file_tavolo_event_v1_decision_proto_msgTypes[46].OneofWrappers = []any{
+	file_tavolo_event_v1_decision_proto_msgTypes[48].OneofWrappers = []any{
 		(*Threshold_Majority)(nil),
 		(*Threshold_Votes)(nil),
 		(*Threshold_Fraction)(nil),
@@ -6287,7 +6397,7 @@ func file_tavolo_event_v1_decision_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_decision_proto_rawDesc), len(file_tavolo_event_v1_decision_proto_rawDesc)),
 			NumEnums:      20,
-			NumMessages:   59,
+			NumMessages:   61,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -586,7 +586,9 @@ type CapacityDeclared struct {
 	// Kind of organisation. See ParticipantEnrolled.body.
 	Body string `protobuf:"bytes,4,opt,name=body,proto3" json:"body,omitempty"`
 	// Codes of the constituencies that the organisation represents, sorted.
-	SpeaksFor     []string `protobuf:"bytes,5,rep,name=speaks_for,json=speaksFor,proto3" json:"speaks_for,omitempty"`
+	SpeaksFor []string `protobuf:"bytes,5,rep,name=speaks_for,json=speaksFor,proto3" json:"speaks_for,omitempty"`
+	// The earlier answer was a mistake, so this one holds since that one did.
+	Corrects      bool `protobuf:"varint,3800,opt,name=corrects,proto3" json:"corrects,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -654,6 +656,13 @@ func (x *CapacityDeclared) GetSpeaksFor() []string {
 		return x.SpeaksFor
 	}
 	return nil
+}
+
+func (x *CapacityDeclared) GetCorrects() bool {
+	if x != nil {
+		return x.Corrects
+	}
+	return false
 }
 
 // ParticipantNamed replaces the displayed name.
@@ -1763,14 +1772,15 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x04body\x18\x06 \x01(\tR\x04body\x12\x1d\n" +
 	"\n" +
 	"speaks_for\x18\a \x03(\tR\tspeaksFor\x12\x15\n" +
-	"\x05guest\x18\x98\a \x01(\bR\x05guest\"\xc1\x01\n" +
+	"\x05guest\x18\x98\a \x01(\bR\x05guest\"\xde\x01\n" +
 	"\x10CapacityDeclared\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\"\n" +
 	"\fconstituency\x18\x02 \x01(\tR\fconstituency\x124\n" +
 	"\x16employed_by_department\x18\x03 \x01(\bR\x14employedByDepartment\x12\x12\n" +
 	"\x04body\x18\x04 \x01(\tR\x04body\x12\x1d\n" +
 	"\n" +
-	"speaks_for\x18\x05 \x03(\tR\tspeaksFor\"\x88\x01\n" +
+	"speaks_for\x18\x05 \x03(\tR\tspeaksFor\x12\x1b\n" +
+	"\bcorrects\x18\xd8\x1d \x01(\bR\bcorrects\"\x88\x01\n" +
 	"\x10ParticipantNamed\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12+\n" +
 	"\x04name\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04name\x12%\n" +

@@ -29,6 +29,7 @@ var flagKeys = map[protoreflect.Name]string{
 	"present": "page/own-data-present", "passed": "page/own-data-passed", "important": "page/own-data-important",
 	"agreed": "page/own-data-agreed", "took_part": "page/own-data-took-part",
 	"apology_withdrawn": "page/own-data-comes", "instructed": "page/own-data-instructed",
+	"corrects": "page/own-data-corrects",
 }
 
 // A facilitator's copy also has the entries that she made for others, without their content.

@@ -58,6 +58,9 @@ func (s *selection) findings(ctx context.Context, req *apiv1.ListFindingsRequest
 		resp.WordingErasures += erasures
 
 		findings := factsPerDepartment[i].Findings(s.from, s.to, s.asOf)
+		if s.Period.GetForPublication() {
+			findings = evidence.ForPublication(findings)
+		}
 		if req.Code != "" {
 			findings = slices.DeleteFunc(findings, func(f evidence.Finding) bool { return string(f.Code) != req.Code })
 		}

@@ -205,7 +205,7 @@ func (g signer) year(ctx context.Context, s *selection, year int) (*apiv1.Signed
 
 	figures := &apiv1.SignedYear{
 		Year: uint32(year), Headline: result.apiResult,
-		Findings: countFindings("", facts.Findings(s.from, s.to, s.asOf)),
+		Findings: countFindings("", evidence.ForPublication(facts.Findings(s.from, s.to, s.asOf))),
 	}
 	withholdSmall(figures, g.threshold)
 	return figures, nil

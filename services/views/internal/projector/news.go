@@ -54,11 +54,10 @@ func announcesAbsence(commit *eventv1.Commit, vote *decision.State) bool {
 		slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool { return e.GetPresenceNoted() != nil })
 }
 
-// announcesRecount reports whether a merge or its undoing changes the totals of a closed show of hands. No earlier version
-// wrote such a commit, so this moves no entry.
+// announcesRecount reports whether a merge or its undoing changes the totals of a closed vote.
 func announcesRecount(commit *eventv1.Commit, vote *decision.State) bool {
 	changesVoters := func(e *eventv1.Event) bool { return e.GetElectorMerged() != nil || e.GetElectorSplit() != nil }
-	return vote.HasCountedHands() && slices.ContainsFunc(commit.Events, changesVoters)
+	return vote.HasCountedBallots() && slices.ContainsFunc(commit.Events, changesVoters)
 }
 
 func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {

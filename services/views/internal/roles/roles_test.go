@@ -113,11 +113,11 @@ func TestMembersProofLacksAddedSides(t *testing.T) {
 	server.ServePeople("A bus on Saturdays")
 	server.Do(
 		&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "x1"},
-		&commandv1.DeclareCapacity{Workspace: "dsm", Initiative: "csm", Participant: "x1", Constituency: "user"},
 		decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.RecordAgreement{
 			Workspace: "dsm", Decision: viewstest.FirstDecisionID, Item: "csm:i1", Wording: viewstest.Sealed("w"),
 			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
 		}),
+		&commandv1.DeclareCapacity{Workspace: "dsm", Initiative: "csm", Participant: "x1", Constituency: "user", Session: "csm:s1"},
 	)
 
 	request := &apiv1.WhyRequest{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Who: "p1", AtLeastSequence: server.Seq}

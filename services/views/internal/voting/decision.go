@@ -83,9 +83,9 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 
 		Outcome: vote.Final(), OutcomeReason: vote.OutcomeReason, StatedOutcome: vote.StatedOutcome, Tally: vote.Tally,
 		Undecided: vote.NoDecisionReason(), Count: d.countResult, Corrections: uint32(vote.Corrections),
-		Unnamed: vote.Unnamed(),
-		Lot:     lotView(vote),
-		Box:     ballotBoxView(vote, d.group), KeyLost: vote.KeyLost,
+		Unnamed: vote.Unnamed(), CountedTwice: vote.CountedTwice(), SidesChanged: vote.SidesChanged,
+		Lot: lotView(vote),
+		Box: ballotBoxView(vote, d.group), KeyLost: vote.KeyLost,
 		// Whether someone disputes how the decision was recorded, who does, and their objection.
 		Contested: vote.Disputed, ContestedBy: vote.DisputedBy, Contest: decrypt(vote.Dispute),
 	}

@@ -39,7 +39,7 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 
 	for _, c := range vote.CorrectedBallots {
 		view.CorrectedBallots = append(view.CorrectedBallots, &apiv1.CorrectedBallotView{
-			Participant: c.Participant, Agreed: c.Agreed, At: present.Time(c.At), Sequence: c.Seq,
+			Participant: c.Participant, Agreed: c.Agreed, At: present.Time(c.At), Sequence: c.Seq, WasCountedTwice: c.WasCountedTwice,
 			// Counted is the choice before the correction. CountedBefore and CountedAfter are the vote's results.
 			Counted: c.Before.Choice, CountedSelection: c.Before.Selection, Choice: c.After.Choice, Selection: c.After.Selection,
 			OutcomeBefore: c.CountedBefore.GetOutcome(), Outcome: c.CountedAfter.GetOutcome(),

@@ -24,6 +24,10 @@ import { choicesOf } from "./voting";
 const saying = (desk: Desk, choice: string | number | undefined, selection: SelectionJson | undefined): string =>
   selection ? said(desk.d, selection) : choiceName(desk, String(choice));
 
+// isCountedTwice reports whether a person joined twice, and both her ballots count.
+export const isCountedTwice = (desk: Desk, person: string | undefined): boolean =>
+  (desk.d.countedTwice ?? []).includes(person ?? "");
+
 // WrongBallot is the form in which a voter states what they chose.
 export function WrongBallot({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
   const [open, setOpen] = useState(false),
@@ -66,7 +70,7 @@ export function WrongBallot({ desk, counted }: { desk: Desk; counted: OwnBallotJ
               <Picker d={desk.d} id={id} marks={marks} set={mark} options={desk.d.options ?? []} />
             ) : (
               choicesOf(desk, false)
-                .filter((c) => c !== counted.choice)
+                .filter((c) => c !== counted.choice || isCountedTwice(desk, desk.mine))
                 .map((c, i) => (
                   <label key={c} class="big-choice">
                     <input
@@ -113,8 +117,9 @@ export function Claim({ desk, dispute }: { desk: Desk; dispute: OpenDisputeViewJ
   return (
     <div class="claim">
       <p>
-        {t("web/claim-says", said)}{" "}
-        {t("web/claim-record", { choice: saying(desk, claim.counted, claim.countedSelection) })}
+        {isCountedTwice(desk, dispute.by)
+          ? t("web/claim-says-once", said)
+          : `${t("web/claim-says", said)} ${t("web/claim-record", { choice: saying(desk, claim.counted, claim.countedSelection) })}`}
       </p>
       <p>
         {claim.changesOutcome
@@ -155,7 +160,7 @@ function Corrected({ desk, c }: { desk: Desk; c: CorrectedBallotViewJson }) {
     <div class="notice corrected">
       <p>
         <strong>{t("web/ballot-corrected", { day: day(c.at ?? "") })}</strong>{" "}
-        {t("web/ballot-corrected-what", {
+        {t(c.wasCountedTwice ? "web/ballot-counted-once" : "web/ballot-corrected-what", {
           who: named(desk.all, c.participant),
           choice: saying(desk, c.choice, c.selection),
           counted: saying(desk, c.counted, c.countedSelection),

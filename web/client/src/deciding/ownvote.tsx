@@ -9,6 +9,7 @@ import { OwnReaders } from "../parts/ownreaders";
 import { type Key, t } from "../words";
 import { choiceName } from "./choicename";
 import { Claim, WrongBallot } from "./claim";
+import { isCountedTwice } from "./claim";
 import { type Desk, of, recorderOf } from "./desk";
 import { Own } from "./dispute";
 import { choicesOf } from "./voting";
@@ -56,6 +57,9 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
     doing = useDoing(),
     choice = choiceName(desk, String(counted.choice));
   const sentence = castByOthers[counted.origin ?? ""] ?? "web/own-vote";
+  const isTwice = isCountedTwice(desk, desk.mine);
+  const isUnseen = me.value?.shared || counted.origin === "BALLOT_ORIGIN_PROXY";
+  const question = isUnseen ? "web/own-vote-unseen" : "web/own-vote-wrong";
   const claim = (really: ReturnType<typeof choicesOf>[number]) =>
     void doing.tell("DecisionService/ContestMinutes", {
       ...of(desk),
@@ -65,11 +69,9 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
   return (
     <>
       <p>
-        {!me.value?.shared && t(sentence, { choice, who: recorderOf(desk, counted) })}{" "}
+        {isTwice ? t("web/own-vote-twice") : !me.value?.shared && t(sentence, { choice, who: recorderOf(desk, counted) })}{" "}
         <Act look="small" expanded={open} onClick={() => show(!open)}>
-          {t(
-            me.value?.shared || counted.origin === "BALLOT_ORIGIN_PROXY" ? "web/own-vote-unseen" : "web/own-vote-wrong",
-          )}
+          {t(isTwice ? "web/own-vote-once" : question)}
         </Act>
       </p>
       <fieldset hidden={!open}>
@@ -78,7 +80,7 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
         <OwnReaders named line="web/who-reads-claim" unquoted="web/who-reads-claim-unquoted" />
         <div class="acts">
           {choicesOf(desk, false)
-            .filter((c) => c !== counted.choice)
+            .filter((c) => c !== counted.choice || isTwice)
             .map((c) => (
               <Act key={c} busy={doing.busy} onClick={() => claim(c)}>
                 {choiceName(desk, c)}

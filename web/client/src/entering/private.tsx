@@ -41,7 +41,7 @@ export function PrivateStep({ member, unasked, sidesCount, done }: Props) {
       await tell("InitiativeService/DeclareCapacity", side);
       await answer(member, { [besideName]: mayShow && shows });
       // Only a declaration reaches the open vote, and the consent must not come first: it could show an earlier side.
-      if (mayShow && shows) await tell("InitiativeService/DeclareCapacity", side);
+      if (mayShow && shows) await tell("InitiativeService/DeclareCapacity", { ...side, corrects: true });
     } else if (agrees !== undefined) {
       await answer(member, { [research]: agrees });
     }

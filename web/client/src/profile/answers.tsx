@@ -10,7 +10,7 @@ import type { AnswerSourceJson } from "../gen/tavolo/api/v1/person_pb";
 import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
 import { announce } from "../parts/announce";
-import { Field, Form } from "../parts/form";
+import { Choice, Field, Form, type Problems } from "../parts/form";
 import { NoticeLink } from "../parts/noticelink";
 import { A, Loading, Problem } from "../parts/screen";
 import { address, go } from "../route";
@@ -171,12 +171,20 @@ function SideForm({ seat, member }: FormProps) {
   const [showSide, setShowSide] = useState(gives(member, besideName));
   const side = sitsFor(whom);
   const hasSide = side.constituency !== "";
-  const isHerSide =
-    member?.sideSource?.own &&
-    member.constituency === side.constituency &&
-    Boolean(member.employedByDepartment) === side.employedByDepartment;
-  const declare = async () =>
-    noteSaved(seat, (await tell("InitiativeService/DeclareCapacity", { ...seat, ...side })).sequence);
+  const isSame =
+    member?.constituency === side.constituency && Boolean(member.employedByDepartment) === side.employedByDepartment;
+  const isHerSide = isSame && member?.sideSource?.own;
+  const [reason, setReason] = useState<string | undefined>(undefined);
+  const hadSide = Boolean(member?.constituency || member?.withheld?.includes("side"));
+  const asksReason = hadSide && !isSame && whom.side !== "";
+  const check = (): Problems => ({
+    ...whomProblems("side", whom),
+    ...(asksReason && !reason ? { "side-reason": { key: "web/side-reason-missing" } } : {}),
+  });
+  const declare = async () => {
+    const corrects = asksReason ? reason === "mistake" : isSame;
+    noteSaved(seat, (await tell("InitiativeService/DeclareCapacity", { ...seat, ...side, corrects })).sequence);
+  };
   const show = async (shows: boolean) => noteSaved(seat, await saveConsents(seat, [[besideName, shows]]));
 
   // A new device may hide her side before it may change it. A yes comes last, or it could show her earlier side.
@@ -192,10 +200,21 @@ function SideForm({ seat, member }: FormProps) {
   };
   return (
     <Question fold={sideFold}>
-      <Form action={t("web/save")} check={() => whomProblems("side", whom)} send={send} cancel={backToProfile}>
+      <Form action={t("web/save")} check={check} send={send} cancel={backToProfile}>
         <Whom id="side" answer={whom} set={setWhom} />
         {hasSide && <ShowSide id="side-beside" value={showSide} set={setShowSide} />}
-        <p class="hint">{t("web/me-capacity-when")}</p>
+        {asksReason && (
+          <Choice
+            id="side-reason"
+            label={t("web/side-reason")}
+            options={[
+              { value: "mistake", label: t("web/side-mistake"), hint: t("web/side-mistake-hint") },
+              { value: "change", label: t("web/side-change"), hint: t("web/side-change-hint") },
+            ]}
+            value={reason}
+            set={setReason}
+          />
+        )}
         <SideReaders />
       </Form>
     </Question>

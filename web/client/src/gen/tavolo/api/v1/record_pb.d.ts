@@ -3312,6 +3312,22 @@ export declare type DecisionViewJson = {
    * @generated from field: bool stays_private = 2100;
    */
   staysPrivate?: boolean;
+
+  /**
+   * Pseudonyms of the people who joined twice, and whose two ballots both count. Each can ask to be counted once, by
+   * ContestMinutes with a ballot, unless the vote is secret.
+   *
+   * @generated from field: repeated string counted_twice = 3800;
+   */
+  countedTwice?: string[];
+
+  /**
+   * A voter's constituency was stated or corrected after the close, so no totals by constituency are published. Members
+   * and the public do not get this field.
+   *
+   * @generated from field: bool sides_changed = 3801;
+   */
+  sidesChanged?: boolean;
 };
 
 /**
@@ -4089,6 +4105,13 @@ export declare type CorrectedBallotViewJson = {
    * @generated from field: uint64 sequence = 14;
    */
   sequence?: string;
+
+  /**
+   * She had two ballots, and this one has replaced both.
+   *
+   * @generated from field: bool was_counted_twice = 3800;
+   */
+  wasCountedTwice?: boolean;
 };
 
 /**
@@ -4897,6 +4920,13 @@ export declare type RecordedRequestJson = {
    * @generated from field: bool with_decisions = 621;
    */
   withDecisions?: boolean;
+
+  /**
+   * The version that the minutes file states. The response says only whether it is the current one.
+   *
+   * @generated from field: string version = 3800;
+   */
+  version?: string;
 };
 
 /**

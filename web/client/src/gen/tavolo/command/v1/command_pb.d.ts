@@ -2078,7 +2078,7 @@ export declare type EnrolmentJson = {
 };
 
 /**
- * DeclareCapacity sets a participant's constituency and employment from now on.
+ * DeclareCapacity sets a participant's constituency and employment, from the meeting that is running or the next one.
  *
  * @generated from message tavolo.command.v1.DeclareCapacity
  */
@@ -2148,6 +2148,13 @@ export declare type DeclareCapacityJson = {
    * @generated from field: repeated string unapproved_sessions = 950;
    */
   unapprovedSessions?: string[];
+
+  /**
+   * The earlier answer was a mistake. The new one then takes its place in all meetings whose minutes are not approved.
+   *
+   * @generated from field: bool corrects = 3800;
+   */
+  corrects?: boolean;
 };
 
 /**

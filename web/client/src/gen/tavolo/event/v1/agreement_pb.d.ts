@@ -112,8 +112,7 @@ export declare type SpokeInRoundJson = {
 };
 
 /**
- * SidesAdded gives an agreement or an outside decision the constituencies that people stated only afterwards, or
- * corrected before the session closed. It is dated at the decision.
+ * SidesAdded gives an outcome the constituencies that people stated or corrected afterwards. It is dated at the decision.
  *
  * @generated from message tavolo.event.v1.SidesAdded
  */
@@ -131,6 +130,13 @@ export declare type SidesAddedJson = {
    * @generated from field: bool more_awaited = 2;
    */
   moreAwaited?: boolean;
+
+  /**
+   * Another person has replaced a stated constituency, and that has raised the role of a constituency.
+   *
+   * @generated from field: bool raises_role = 3800;
+   */
+  raisesRole?: boolean;
 };
 
 /**

@@ -15,7 +15,7 @@ import type { AttendanceCorrectedJson } from "./attendance_pb";
 import type { ApprovalLapsedJson, ConfirmationRequestedJson, DeadlineMissedJson, MembershipEndedJson, MembershipResumedJson, MinutesAdoptedJson } from "./commitments_pb";
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
 import type { AgreementAnsweredJson, AgreementAnswersCountedJson, SidesAddedJson, SpokeInRoundJson } from "./agreement_pb";
-import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
+import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, DoubleBallotsNotedJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
 import type { OutcomeTextErasedJson, VoteReleasedJson, WordingForgottenJson } from "./wording_pb";
 import type { OutcomeComparedJson } from "./comparison_pb";
 import type { BallotPaperTakenJson, BoxUnlockedJson } from "./blind_pb";
@@ -1129,6 +1129,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.ElectorSplit elector_split = 143;
    */
   electorSplit?: ElectorSplitJson;
+
+  /**
+   * See DoubleBallotsNoted.
+   *
+   * @generated from field: tavolo.event.v1.DoubleBallotsNoted double_ballots_noted = 3800;
+   */
+  doubleBallotsNoted?: DoubleBallotsNotedJson;
 
   /**
    * See DatesAnswerMerged.

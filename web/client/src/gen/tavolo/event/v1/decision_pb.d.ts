@@ -1283,8 +1283,8 @@ export declare type ElectorJoinedJson = {
 /**
  * ElectorMerged merges two lines of the electorate, because the two participants are one person with one vote. The
  * ledger records it with the first command on an open vote after SeatsMerged. An outcome that one commit records whole
- * has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An agreement, an
- * outside decision or a show of hands also gets it after its close, dated at the decision, until the minutes are approved.
+ * has it before VotingOpened, without a line, for each duplicate on the session's attendance list. An outcome
+ * also gets it after its close, dated at the decision, until the minutes are approved.
  *
  * @generated from message tavolo.event.v1.ElectorMerged
  */
@@ -1309,6 +1309,42 @@ export declare type ElectorMergedJson = {
    * @generated from field: tavolo.event.v1.Elector elector = 3;
    */
   elector?: ElectorJson;
+};
+
+/**
+ * DoubleBallotsNoted lists the ballots that a closed vote counts although their voter has another one in it. It replaces
+ * the earlier list, and is dated at the decision.
+ *
+ * @generated from message tavolo.event.v1.DoubleBallotsNoted
+ */
+export declare type DoubleBallotsNotedJson = {
+  /**
+   * Empty: a split has shown that they were two people.
+   *
+   * @generated from field: repeated tavolo.event.v1.DoubleBallot ballots = 1;
+   */
+  ballots?: DoubleBallotJson[];
+};
+
+/**
+ * DoubleBallot names two seats of one person, each with a ballot.
+ *
+ * @generated from message tavolo.event.v1.DoubleBallot
+ */
+export declare type DoubleBallotJson = {
+  /**
+   * Pseudonym of the participant who joined later.
+   *
+   * @generated from field: string participant = 1;
+   */
+  participant?: string;
+
+  /**
+   * Pseudonym of the participant who joined first.
+   *
+   * @generated from field: string into = 2;
+   */
+  into?: string;
 };
 
 /**

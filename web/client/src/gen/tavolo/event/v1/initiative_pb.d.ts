@@ -187,6 +187,13 @@ export declare type CapacityDeclaredJson = {
    * @generated from field: repeated string speaks_for = 5;
    */
   speaksFor?: string[];
+
+  /**
+   * The earlier answer was a mistake, so this one holds since that one did.
+   *
+   * @generated from field: bool corrects = 3800;
+   */
+  corrects?: boolean;
 };
 
 /**
