@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/nats-io/nats.go"
 
@@ -76,6 +77,9 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	// An import does not overwrite contributions that were corrected, withdrawn or hidden in Tavolo.
 	if notOverwritten := summary.SkippedTexts; notOverwritten > 0 {
 		_, err = fmt.Fprintln(t.Out, terminal.Sentence("minutes/words-kept", "n", notOverwritten))
+	}
+	if len(summary.Outdated) > 0 {
+		return terminal.Refusal(strings.Join(slices.Sorted(slices.Values(summary.Outdated)), "\n"))
 	}
 	return err
 }

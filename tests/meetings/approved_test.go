@@ -279,7 +279,8 @@ func TestLaterChangesStandBesideApprovedMinutes(t *testing.T) {
 		t.Errorf("the minutes are %v after a withdrawn consent, want approved", got)
 	}
 
-	importFile(strings.Replace(e.minutes()["JSON"], `"notes": [`, `"notes": ["Olga porta il tè.", `, 1))
+	today := marta.ExpectPage(notedFile+"json?with_later_changes", nil, http.StatusOK)
+	importFile(strings.Replace(today, `"notes": [`, `"notes": ["Olga porta il tè.", `, 1))
 	ExpectCode(t, "the corrected notes", e.notes(marta, true),
 		"NAME porta il tè. | NAME propone il lago, NAME il mare. | SENTENCE")
 	marta.ExpectPage(notedFile+"json", nil, http.StatusOK, "final_act")

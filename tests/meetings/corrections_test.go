@@ -67,14 +67,13 @@ func TestCorrectedMemberRequestKeepsItsLaterAnswer(t *testing.T) {
 		Workspace: DSM, Decision: notedDecision, Item: tripItem, By: e.ids["Ada"],
 		Wording: ClearText("Una pensilina"), OtherBody: ClearText("Il Comune"),
 	})
-	older := e.minutes()["JSON"]
 	e.send(marta, &commandv1.RecordFollowUp{
 		Workspace: DSM, Decision: notedDecision, InSession: notedSession,
 		Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART, Reason: ClearText("Solo una panchina"),
 	})
 
 	receipt := MustCallAs[commandv1.Receipt](marta, &apiv1.ImportMinutesRequest{
-		Name: "verbale.json", File: []byte(strings.Replace(older, "Una pensilina", "Due pensiline", 1)),
+		Name: "verbale.json", File: []byte(strings.Replace(e.minutes()["JSON"], "Una pensilina", "Due pensiline", 1)),
 	})
 	view := MustCallAs[apiv1.DecisionView](marta, &apiv1.GetDecisionRequest{
 		Workspace: DSM, Decision: notedDecision, AtLeastSequence: receipt.Sequence,

@@ -92,10 +92,10 @@ func TestFileChangesOnlyWhatItChanges(t *testing.T) {
 		}
 	}
 
-	e.importFile("vecchio.yaml", strings.Replace(wrongYear, "Si cammina", "Si corre", 1))
-	compare("a word in the first file")
+	e.importFile("vecchio.json", strings.Replace(e.exported(session), "Si cammina", "Si corre", 1))
+	compare("a word")
 
-	e.importFile("vecchio.yaml", strings.Replace(wrongYear, "id: d1", "id: d2", 1))
+	e.importFile("vecchio.json", strings.Replace(e.exported(session), `"d1"`, `"d2"`, 1))
 	meeting["d2"] = meeting["d1"]
 	delete(meeting, "d1")
 	compare("a new decision")
@@ -209,7 +209,7 @@ func TestNewIDInPastMinutesShedsNoDoubt(t *testing.T) {
 	e.importFile("vecchio.yaml", wrongYear)
 	e.send(e.devices["Ada"], &commandv1.DoubtOutcome{Workspace: DSM, Decision: Orari + ":vecchio:d1", Participant: e.ids["Ada"]})
 
-	renamed := strings.Replace(wrongYear, "id: d1", "id: d2", 1)
+	renamed := strings.Replace(e.exported(Orari+":vecchio"), `"d1"`, `"d2"`, 1)
 	code := e.devices["Marta"].Call(&apiv1.ImportMinutesRequest{Name: "vecchio.yaml", File: []byte(renamed), Because: "Un refuso."}, &commandv1.Receipt{})
 	if code != "minutes/refused" {
 		t.Errorf("the import ends with %q, want minutes/refused", code)

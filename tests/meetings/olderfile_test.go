@@ -94,17 +94,19 @@ func TestEditedOlderFileBringsNoErasedNameBack(t *testing.T) {
 	older := strings.Replace(namesTeodora, ", name: Teodora", "", 1) // the list must not name an erased person
 	for _, oldNew := range [][]string{
 		{"il pane", "il vino"}, {"arriva tardi", "arriva presto"}, {"Vengo con", "Torno con"}, {"id: d1", "id: d2"},
+		{"Il sabato", "Il weekend"},
 		{"Vengo con Teodora.", "Andiamo presto.", "Andiamo presto.", "Vengo con Teodora."},
 	} {
 		file := strings.NewReplacer(oldNew...).Replace(older)
 		request := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(file)}
-		if code := e.operator.Call(request, &commandv1.Receipt{}); code != "minutes/refused" {
+		if code := e.operator.Call(request, &commandv1.Receipt{}); code != "minutes/outdated" {
 			t.Errorf("the import after %q = %q, want a refusal", oldNew, code)
 		}
 	}
 
-	e.importFile("m.yaml", strings.Replace(older, "Il sabato", "Il weekend", 1))
-	edits := strings.NewReplacer("il pane", "il vino", "arriva tardi", "arriva presto", "Vengo con", "Torno con")
+	e.importFile("m.yaml", older)
+	edits := strings.NewReplacer("Il sabato", "Il weekend",
+		"il pane", "il vino", "arriva tardi", "arriva presto", "Vengo con", "Torno con")
 	e.importFile("m.json", edits.Replace(e.exported(session)))
 	ExpectTexts(t, "the file", e.exported(session),
 		"Il weekend", "[…] porta il vino.", "[…] arriva presto.", "Torno con […].", "!Teodora")

@@ -203,7 +203,7 @@ func TestTidiedPastVoteKeepsItsCount(t *testing.T) {
 		}
 	}
 
-	if diff := cmp.Diff(want, reasons.ReplaceAllString(m.exported(pastSession), "")); diff != "" {
+	if diff := cmp.Diff(withoutVersion(want), withoutVersion(reasons.ReplaceAllString(m.exported(pastSession), ""))); diff != "" {
 		t.Errorf("minutes file (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(wantRoles, m.sidesAndRoles(pastSession)); diff != "" {

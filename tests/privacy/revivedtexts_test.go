@@ -37,6 +37,11 @@ func (r *wordingRecord) correctByFile(file string) {
 	r.operator.SendAll(&apiv1.ImportMinutesRequest{File: []byte(file), Because: "Errore"})
 }
 
+func (r *wordingRecord) pastFile() string {
+	export := &apiv1.ExportMinutesRequest{Workspace: DSM, Session: pastSession}
+	return string(MustCallAs[apiv1.ExportMinutesResponse](r.operator, export).File)
+}
+
 func (r *wordingRecord) eraseInPastMeeting(word string) {
 	r.T.Helper()
 
@@ -57,7 +62,7 @@ func (r *wordingRecord) eraseInPastMeeting(word string) {
 func (r *wordingRecord) eraseUgo(member, localSession string) {
 	r.T.Helper()
 	r.erase(member)
-	Until(r.T, "an earlier text has the gap", func() bool { return strings.Contains(r.ImportBaseline(localSession), "PastErasures") })
+	Until(r.T, "an earlier text has the gap", func() bool { return strings.Contains(r.ImportBaseline(localSession), `"NeedsVersion":true`) })
 }
 
 func TestOldFileRevivesNoReplacedText(t *testing.T) {
@@ -80,7 +85,8 @@ func TestOldFileRevivesNoReplacedText(t *testing.T) {
 				erase(r, ugo)
 
 				r.expectRefusedImport(t, oldFile)
-				r.correctByFile(strings.NewReplacer("Quando?", "Che giorno?", "Domenica", "Sabato").Replace(newFile)) // other texts can still be corrected
+				r.correctByFile(strings.NewReplacer("Quando?", "Che giorno?", "Domenica", "Sabato").Replace(r.pastFile()))
+				ExpectTexts(t, "the corrected file", r.pastFile(), "Che giorno?", "!Zzferri")
 			})
 		}
 	}
@@ -108,8 +114,26 @@ func TestOldFileRevivesNoErasedQuestionUnderAnotherItem(t *testing.T) {
 	r.correctByFile(strings.Replace(oldFile, "past-1", "past-2", 1))
 	r.eraseInPastMeeting("zzold")
 
-	r.correctByFile(oldFile)
-	export := &apiv1.ExportMinutesRequest{Workspace: DSM, Session: pastSession}
-	file := MustCallAs[apiv1.ExportMinutesResponse](r.operator, export).File
-	ExpectTexts(t, "the minutes file", string(file), "!zzold", "[erased]", "past-1")
+	r.expectRefusedImport(t, oldFile)
+	ExpectTexts(t, "the minutes file", r.pastFile(), "!zzold", "[erased]")
+}
+
+func TestNewMeetingsFileRevivesNoErasedTitle(t *testing.T) {
+	t.Parallel()
+
+	for _, kind := range []string{"group", "item"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+
+			r := openWordingRecord(t, "Incontro", "Punto")
+			oldFile := withText(kind, "Da zzold")
+			r.correctByFile(oldFile)
+			r.correctByFile(withText(kind, "In portineria"))
+			r.eraseInPastMeeting("zzold")
+
+			next := strings.NewReplacer(`"id": "past"`, `"id": "next"`, `"decisions"`, `"earlier_titles": ["In portineria"], "decisions"`)
+			request := &apiv1.ImportMinutesRequest{File: []byte(next.Replace(oldFile))}
+			ExpectCode(t, "the import", r.operator.Call(request, &commandv1.Receipt{}), "minutes/refused")
+		})
+	}
 }

@@ -82,7 +82,7 @@ func agreeOn(id, wording string) *commandv1.RecordAgreement {
 var closeWordingSession = &commandv1.CloseSession{Workspace: DSM, Session: wordingSession}
 
 func (r *wordingRecord) minutesFile() string {
-	request := &apiv1.ExportMinutesRequest{Workspace: DSM, Session: wordingSession}
+	request := &apiv1.ExportMinutesRequest{Workspace: DSM, Session: wordingSession, WithLaterChanges: true}
 	return string(MustCallAs[apiv1.ExportMinutesResponse](r.operator, request).File)
 }
 
@@ -324,8 +324,9 @@ func TestAdministratorErasesAHarmfulWording(t *testing.T) {
 	r.Stop()
 	r.Start()
 	r.operator = r.Operator()
-	r.importMinutes(r.minutesFile())
-	r.importMinutes(strings.Replace(oldFile, "zzkept", "zznew", 1))
+	r.importMinutes(oldFile)
+	r.expectRefusedImport(t, strings.Replace(oldFile, "zzkept", "zznew", 1))
+	r.importMinutes(strings.Replace(r.minutesFile(), "zzkept", "zznew", 1))
 	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold", "zznew", "[erased]")
 }
 
@@ -346,7 +347,7 @@ func (r *wordingRecord) expectRefusedImport(t *testing.T, file string) {
 	t.Helper()
 
 	code := r.operator.Call(&apiv1.ImportMinutesRequest{File: []byte(file), Because: "Errore"}, &commandv1.Receipt{})
-	ExpectCode(t, "the file from before the erasure", code, "minutes/refused")
+	ExpectCode(t, "the file from before the erasure", code, "minutes/outdated")
 }
 
 func TestImportRevivesNoErasedWordingOfAStruckDecision(t *testing.T) {
@@ -360,8 +361,6 @@ func TestImportRevivesNoErasedWordingOfAStruckDecision(t *testing.T) {
 
 	r.expectRefusedImport(t, oldFile)
 	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold")
-
-	r.importMinutes(strings.Replace(oldFile, "Si chiude zzold.", "[erased]", 1))
 }
 
 func TestImportRevivesNoErasedNameInAStruckDecision(t *testing.T) {
@@ -375,8 +374,7 @@ func TestImportRevivesNoErasedNameInAStruckDecision(t *testing.T) {
 	r.eraseUgo(ugo, "wording")
 
 	r.expectRefusedImport(t, oldFile)
-	r.importMinutes(strings.Replace(oldFile, "Ugo Zzferri tiene", "[…] tiene", 1))
-	ExpectTexts(t, "the minutes file", r.minutesFile(), "!Zzferri", "tiene le chiavi")
+	ExpectTexts(t, "the minutes file", r.minutesFile(), "!Zzferri")
 }
 
 func TestImportRevertsNoWordingToAnErasedOne(t *testing.T) {
@@ -402,6 +400,7 @@ func TestImportBringsNoFormerNameBack(t *testing.T) {
 	r := openWordingRecord(t, "Incontro", "Punto")
 	r.operator.SendAll(agreeOn(firstOutcome, "Si chiude."), closeWordingSession)
 	oldFile := strings.Replace(r.minutesFile(), `"constituency": "professional"`, `"name": "Pia", "constituency": "professional"`, 1)
+	oldFile = strings.Replace(oldFile, `"version": "v`, `"version": "earlier`, 1) // a shown name is part of the version
 	ExpectTexts(t, "the file before the change", oldFile, `"Pia"`)
 
 	facilitator := r.enter(apiv1.Grant_GRANT_FACILITATE, "Fede")

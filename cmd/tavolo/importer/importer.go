@@ -29,7 +29,6 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/rpc"
 )
 
 // maxAttempts is how often an import is attempted if it conflicts with other clients' commands.
@@ -180,6 +179,15 @@ func (im Importer) attemptImport(
 	}
 
 	steps := minutesfile.Steps(file.Minutes, existing, people.pseudonyms)
+	if len(steps) > 0 && !im.OnlyAudits && minutesfile.IsOutdated(file.Minutes, existing) {
+		session := request.Initiative + ":" + request.Session
+		return nil, decider.Refuse("minutes/outdated",
+			"address", "/v1/workspaces/"+workspace+"/sessions/"+session+"/minutes.json?with_later_changes")
+	}
+	if omitted := minutesfile.OmittedFixedActs(file.Minutes, existing); len(omitted) > 0 {
+		return nil, fileError(omitted.Text)
+	}
+
 	minutesfile.SetCorrectionReason(steps, file.Reason)
 	steps = append(steps, endMemberships(file, existing, people.pseudonyms)...)
 
@@ -192,11 +200,7 @@ func (im Importer) attemptImport(
 	}
 
 	if !im.OnlyAudits {
-		if rpc.IsFreshFile(ctx) {
-			existing.PastErasures = nil
-		}
-		predatesErasure := len(people.erasedShortIDs) > 0
-		if conflicts := minutesfile.Conflicts(file.Minutes, existing, predatesErasure); len(conflicts) > 0 {
+		if conflicts := minutesfile.Conflicts(file.Minutes, existing); len(conflicts) > 0 {
 			return nil, fileError(conflicts.Text)
 		}
 		minutesfile.RequireStatedOutcomes(file.Minutes, steps)
@@ -234,6 +238,7 @@ func (im Importer) attemptImport(
 func existingDataRequest(file *minutesfile.File) *apiv1.RecordedRequest {
 	request := &apiv1.RecordedRequest{
 		Workspace: file.Department.ID, Initiative: file.Initiative.ID, Session: file.Session.ID, CaughtUp: true,
+		Version: file.Version,
 	}
 	for _, item := range slices.Concat(file.Items, file.Refused) {
 		request.Items = append(request.Items, item.ID)

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"context"
+	"strings"
 	"sync"
 
 	"tavolo/cmd/tavolo/terminal"
@@ -20,6 +21,8 @@ const (
 type Summary struct {
 	Recorded, Corrected, Unchanged int
 	SkippedTexts                   int // texts that were not imported, because the record has newer ones
+	// Outdated has a message for each file that was refused because it is older than the record.
+	Outdated []string
 }
 
 func (s *Summary) add(receipt *commandv1.Receipt) {
@@ -38,7 +41,8 @@ func (s *Summary) add(receipt *commandv1.Receipt) {
 type ImportFunc func(context.Context, File) (*commandv1.Receipt, error)
 
 // ImportAll records files and returns a summary. Files with the same key, which is File.InitiativeKey or
-// File.WorkspaceKey, are recorded in order, and others in parallel. The first error stops the import.
+// File.WorkspaceKey, are recorded in order, and others in parallel. The first error stops the import,
+// unless it only says that a file is outdated.
 func ImportAll(
 	ctx context.Context, t *terminal.Terminal, files []File, key func(File) string, importFile ImportFunc,
 ) (Summary, error) {
@@ -60,13 +64,18 @@ func ImportAll(
 	var summary Summary
 	err := recordGroups(ctx, groupBy(files, key), isFirstOfWorkspace, func(ctx context.Context, file File) error {
 		receipt, err := importFile(ctx, file)
-		if err != nil {
-			return err
-		}
 
 		mu.Lock()
 		defer mu.Unlock()
-		summary.add(receipt)
+		switch {
+		case terminal.CodeOf(err) == "minutes/outdated":
+			message, _ := terminal.DescribeError(err)
+			summary.Outdated = append(summary.Outdated, file.Name+": "+strings.TrimPrefix(message, "tavolo: "))
+		case err != nil:
+			return err
+		default:
+			summary.add(receipt)
+		}
 		advanceProgress()
 		return nil
 	})

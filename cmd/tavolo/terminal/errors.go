@@ -77,6 +77,14 @@ var transientRefusals = []string{
 	"clock/far-ahead",
 }
 
+// CodeOf returns the code of a refusal, whether it came over the bus or over HTTP.
+func CodeOf(err error) string {
+	if overHTTP, ok := errors.AsType[*connect.Error](err); ok {
+		return overHTTP.Meta().Get("Tavolo-Code")
+	}
+	return decider.CodeOf(err)
+}
+
 // DescribeError returns the message and the exit status for the error that ended a command.
 func DescribeError(err error) (message string, status int) {
 	var inputRefusal Refusal
@@ -93,7 +101,7 @@ func DescribeError(err error) (message string, status int) {
 		}
 		return message, ExitRefused
 	case errors.As(err, &rpcErr):
-		serverResponded := rpcErr.Meta().Get("Tavolo-Code") != ""
+		serverResponded := CodeOf(err) != ""
 		if serverResponded && slices.Contains(transientCodes, rpcErr.Code()) {
 			return "tavolo: " + rpcErr.Message(), ExitFailed
 		}

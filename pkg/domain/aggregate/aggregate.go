@@ -50,6 +50,8 @@ type Aggregate struct {
 	minutesChanges []uint64
 	conduct        conduct
 	lists          listSizes
+	// writtenInTavolo has the ids of the sessions for which IsWrittenInTavolo holds. Clones share it.
+	writtenInTavolo []string
 	// cache holds the member or attendance lists that VoteContext derives from the state. It is never nil.
 	cache *voterListCache
 	// hidesSides is true if the aggregate comes from WithoutSides.
@@ -152,6 +154,7 @@ func (a *Aggregate) Apply(seq uint64, commit *eventv1.Commit) error {
 
 	a.Version, a.Seq = commit.Version, seq
 	a.conduct.apply(a.Kind, seq, commit)
+	a.noteWriter(seq, commit)
 	if a.commitsByID != nil {
 		a.commitsByID[commit.Id] = foldedCommit{seq: seq, method: commit.Method}
 		a.noteMinutesChange(seq, commit)

@@ -12,6 +12,7 @@ var fileCodec = objectCodec[File]{
 	name: "file",
 	fields: []fieldCodec[File]{
 		textField("format", func(f *File) *string { return &f.Format }).asRequired(),
+		textField("version", func(f *File) *string { return &f.Version }),
 		requiredObjectField("department", &departmentCodec, func(f *File) *Department { return &f.Department }),
 		requiredObjectField("initiative", &initiativeCodec, func(f *File) *Initiative { return &f.Initiative }),
 		requiredObjectField("session", &sessionCodec, func(f *File) *Session { return &f.Session }),

@@ -49,7 +49,9 @@ const (
 
 // File has the minutes of one session.
 type File struct {
-	Format       string        `json:"format"`
+	Format string `json:"format"`
+	// Version is set in an export of today's record. See VersionOf.
+	Version      string        `json:"version,omitempty"`
 	Department   Department    `json:"department"`
 	Initiative   Initiative    `json:"initiative"`
 	Session      Session       `json:"session"`

@@ -40,6 +40,8 @@ type Record struct {
 	// KnownAs holds fallback participant ids such as "u1", by pseudonym. They come from the file being imported, and
 	// stand in for ids that were erased from the event log.
 	KnownAs map[string]string
+	// IsWrittenInTavolo is true once anything but a file has written the session, its decisions or its contributions.
+	IsWrittenInTavolo bool
 	// omitsSides is true while FileWithoutSides builds its file.
 	omitsSides bool
 }

@@ -9,8 +9,8 @@ import (
 	"tavolo/pkg/domain/initiative"
 )
 
-// This file compares the acts in a file with the recorded ones. A file is often older than the record, because a
-// request gets its answer weeks after its minutes were written (docs/minutes.md, "Later steps").
+// This file compares the acts in a file with the recorded ones. A request gets its answer weeks after its minutes were
+// written, and the file that lacks it is unchanged all the same.
 
 // ActOrigins is what a minutes file cannot say about the acts of a recorded decision. The lists hold keys of acts.
 type ActOrigins struct {
@@ -52,57 +52,51 @@ func (r *Record) actOrigins(shortIDs map[string]string, sessionEnd time.Time) ma
 	return byDecision
 }
 
-// mergedActs are the acts that a decision has after a file is imported.
-type mergedActs struct {
-	origins ActOrigins
-	// stated come from the file, and later are the recorded acts that the file does not know.
-	stated, later []Act
-	// changed is true if the file adds, removes or alters an act.
-	changed bool
-}
-
-func mergeActs(inFile, recorded []Act, origins ActOrigins) *mergedActs {
-	merged := &mergedActs{origins: origins, stated: origins.withoutOutdated(inFile, recorded)}
-	isNew := func(a Act) bool { return !containsAct(recorded, a) }
-
-	// A file that repeats an act was written after it, so it omits the earlier ones on purpose.
-	lastKnown := -1
-	for i, act := range recorded {
-		if origins.isLive(act) && containsAct(merged.stated, act) {
-			lastKnown = i
-		}
-	}
+// mergeActs returns the acts that a decision has after a file is imported, and whether the file changes any. Only a
+// current file removes an act that was recorded in Tavolo.
+func (r *Recorded) mergeActs(inFile Decision, recorded []Act) (merged []Act, isChanged bool) {
+	origins := r.Acts[inFile.ID]
+	stated := origins.withoutOutdated(inFile.Acts, recorded)
+	merged = slices.Clone(stated)
 
 	var changeable []Act
 	for i, act := range recorded {
-		isOmitted := origins.isLive(act) && !containsAct(merged.stated, act)
-		isRewritten := slices.ContainsFunc(merged.stated, func(a Act) bool { return a.Kind == act.Kind && isNew(a) })
+		// A file that repeats a later act was written after this one, so it omits it on purpose.
+		isKnown := func(later Act) bool { return origins.isLive(later) && containsAct(stated, later) }
+		isOmitted := origins.isLive(act) && !containsAct(stated, act)
 		switch {
-		case isOmitted && (origins.isFixed(act) || i > lastKnown && !isRewritten):
-			merged.later = append(merged.later, act)
+		case isOmitted && (origins.isFixed(act) || !r.IsCurrent && !slices.ContainsFunc(recorded[i:], isKnown)):
+			merged = append(merged, act)
 		case !origins.isFixed(act):
 			changeable = append(changeable, act)
 		}
 	}
 
-	merged.changed = !slices.EqualFunc(slices.DeleteFunc(slices.Clone(merged.stated), origins.isFixed), changeable,
-		func(a, b Act) bool {
-			if origins.isLive(b) { // the record knows when it was written
-				a.WrittenAt = b.WrittenAt
-			}
-			return equalJSON(a, b)
-		})
-	return merged
+	isSame := func(a, b Act) bool {
+		if origins.isLive(b) { // the record knows when it was written
+			a.WrittenAt = b.WrittenAt
+		}
+		return equalJSON(a, b)
+	}
+	return merged, !slices.EqualFunc(slices.DeleteFunc(stated, origins.isFixed), changeable, isSame)
 }
 
-// dropOldestOmitted takes the omission of an act as deliberate, and reports whether there is one that a file can
-// remove. The oldest is the one that the file's author has most likely seen.
-func (m *mergedActs) dropOldestOmitted() bool {
-	i := slices.IndexFunc(m.later, func(a Act) bool { return !m.origins.isFixed(a) })
-	if i >= 0 {
-		m.later = slices.Delete(m.later, i, i+1)
+// OmittedFixedActs finds the decisions of a current file that lack an act which no correction may remove.
+func OmittedFixedActs(f *File, recorded *Recorded) (problems Problems) {
+	if !recorded.IsCurrent {
+		return nil
 	}
-	return i >= 0
+
+	known := (&Recorded{Session: normalize(recorded.Session)}).decisionsByID()
+	for i, item := range normalize(f).Items {
+		for j, d := range item.Decisions {
+			isLost := func(act Act) bool { return recorded.Acts[d.ID].isFixed(act) && !containsAct(d.Acts, act) }
+			if slices.ContainsFunc(known[d.ID].Acts, isLost) {
+				problems = append(problems, f.problemAt(f.DecisionPath(i, j)+".id", "minutes/step-stays"))
+			}
+		}
+	}
+	return problems[:min(len(problems), MaxProblems)]
 }
 
 // withoutOutdated removes the acts of a file that the record no longer has, because they were replaced or their tasks

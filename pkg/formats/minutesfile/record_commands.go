@@ -65,8 +65,14 @@ type Recorded struct {
 	// NotExported lists the local ids (such as "d1") of the decisions that are not closed, or were reworded. Exports omit
 	// these decisions, so an import must not delete them when they are missing from a file.
 	NotExported []string `json:"Unfinished"`
-	// PastErasures has the erasures in struck and replaced texts, which Session lacks.
-	PastErasures PastErasures
+	// IsCurrent is set by MarkCurrent.
+	IsCurrent bool
+	// NeedsVersion is true once anything but a file has written the meeting, or something in it was erased.
+	NeedsVersion bool
+	// GroupLostTitle is true if a title that the group has or had was erased, or a name in it. ItemsWithLostTitle lists
+	// the short ids of such items.
+	GroupLostTitle     bool
+	ItemsWithLostTitle []string
 	// Unsaid marks redacted texts: contributions that were withdrawn, hidden, or withheld by their author. It maps an
 	// item id to indexes of contributions. An import does not change these texts.
 	Unsaid map[string][]int

@@ -12,14 +12,34 @@ import (
 // This file finds the mistakes that an import refuses only if they are new. Those that the record already has cannot be
 // undone by a refusal, which would only keep its meeting from being corrected.
 
-// Conflicts returns why f cannot be added to the record, at most MaxProblems. predatesErasure says that f still has the
-// short id of a person who has been erased.
-func Conflicts(f *File, recorded *Recorded, predatesErasure bool) Problems {
+// Conflicts returns why f cannot be added to the record, at most MaxProblems.
+func Conflicts(f *File, recorded *Recorded) Problems {
 	problems := slices.Concat(
 		reusedItemIDs(f, recorded), misspeltSides(f, recorded), adoptedByMinority(f, recorded), idsWithNames(f, recorded),
-		refilledGaps(f, recorded, predatesErasure), revivedErasures(f, recorded),
+		revivedTitles(f, recorded),
 	)
 	return problems[:min(len(problems), MaxProblems)]
+}
+
+// revivedTitles finds the new titles that may be erased ones. The group and its items belong to many meetings, so the
+// file of a new meeting can be older than the erasure.
+func revivedTitles(f *File, recorded *Recorded) (problems Problems) {
+	if recorded.IsCurrent {
+		return nil
+	}
+
+	kept := normalize(f)
+	keepErasedTexts(kept, recorded)
+	if title := kept.Initiative.Title; recorded.GroupLostTitle && title != "" && title != recorded.Initiative.Title {
+		problems = append(problems, f.problemAt("initiative.title", "minutes/erased-title"))
+	}
+	for i, item := range kept.Items {
+		isRenamed := item.Title != recorded.Items[item.ID].Title && !recorded.wasReplacedElsewhere(item)
+		if isRenamed && slices.Contains(recorded.ItemsWithLostTitle, item.ID) {
+			problems = append(problems, f.problemAt(itemPath(i)+".title", "minutes/erased-title"))
+		}
+	}
+	return problems
 }
 
 // misspeltSides finds the other words for a side, such as "patient". Parse has refused the typing errors.
@@ -100,6 +120,13 @@ func idsWithNames(f *File, recorded *Recorded) (problems Problems) {
 		checkItem("refused_items["+strconv.Itoa(i)+"]", item)
 	}
 	return problems
+}
+
+func (r *Recorded) items() []Item {
+	if r.Session == nil {
+		return nil
+	}
+	return r.Session.Items
 }
 
 func (r *Recorded) decisionsByID() map[string]Decision {

@@ -39,14 +39,14 @@ func TestConflicts_RefuseNewMistakes(t *testing.T) {
 	t.Parallel()
 
 	for _, c := range conflictCases {
-		c.check(t, minutesfile.Conflicts(parse(t, c.code, []byte(c.text)), &minutesfile.Recorded{}, false))
+		c.check(t, minutesfile.Conflicts(parse(t, c.code, []byte(c.text)), &minutesfile.Recorded{}))
 	}
 
 	for _, text := range []string{
 		withVote("id: i1", "id: sala-riunioni", "id: d1", "id: dal-direttore", "id: s1", "id: fiori-rossi"),
 		withVote(majorityRule, "", "adopted", "rejected"), withVote("constituency: user", "constituency: volunteer"),
 	} {
-		if found := minutesfile.Conflicts(parse(t, "f", []byte(text)), &minutesfile.Recorded{}, false); len(found) > 0 {
+		if found := minutesfile.Conflicts(parse(t, "f", []byte(text)), &minutesfile.Recorded{}); len(found) > 0 {
 			t.Errorf("conflicts of\n%s= %v, want none", text, found)
 		}
 	}
@@ -61,7 +61,7 @@ func TestConflicts_SpareRecordedMistakes(t *testing.T) {
 
 	recorded.Items["per-nicolo-rossi"] = minutesfile.Item{}
 	f.Items[0].ID = "per-nicolo-rossi"
-	if found := minutesfile.Conflicts(f, recorded, false); len(found) > 0 {
+	if found := minutesfile.Conflicts(f, recorded); len(found) > 0 {
 		t.Errorf("conflicts = %v, want none", found)
 	}
 }
@@ -133,31 +133,5 @@ func TestTidiedExportKeepsTheOutcomeThatTheMinutesStated(t *testing.T) {
 	got := record.recorded().Session.Items[0].Decisions[0]
 	if got.Question != "Si farà" || got.StatedOutcome != minutesfile.OutcomeRejected {
 		t.Errorf("the record has %q, stated as %q; want the new text, stated as rejected", got.Question, got.StatedOutcome)
-	}
-}
-
-func TestChangedTextMustKeepItsGap(t *testing.T) {
-	t.Parallel()
-
-	asks := func(question string) *minutesfile.File {
-		return parse(t, "f", []byte(withVote("Si fa", `"`+question+`"`)))
-	}
-	recorded := importFile(t, asks("[…] e Maria portano il pane")).recorded()
-
-	for _, c := range []struct {
-		question                   string
-		predatesErasure, isRefused bool
-	}{
-		{"Anna e Maria portano il pane", true, false},
-		{"Anna e Maria portano il vino", false, true},
-		{"Anna e […] portano il vino", true, true},
-		{"[…] e Maria portano il vino", false, false},
-	} {
-		found := minutesfile.Conflicts(asks(c.question), recorded, c.predatesErasure)
-		if c.isRefused {
-			problemCase{code: "erased-name", path: "items[0].decision.question", phrase: "Scaricare di nuovo"}.check(t, found)
-		} else if len(found) > 0 {
-			t.Errorf("%q gives %v, want no conflict", c.question, found)
-		}
 	}
 }

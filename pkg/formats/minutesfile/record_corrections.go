@@ -162,11 +162,12 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 		equalJSON(recorded.Decision, fileDecision) && !p.changesVotersSide(fileDecision.ID)
 
 	inFile := &item.Decisions[decisionIndex]
-	acts := mergeActs(inFile.Acts, recorded.Acts, p.baseline.Acts[inFile.ID])
-	if isRestUnchanged && !acts.changed && (len(newReasons) == 0 || !acts.dropOldestOmitted()) {
+	acts, changesActs := p.baseline.mergeActs(*inFile, recorded.Acts)
+	explainsOmission := len(newReasons) > 0 && len(acts) > len(inFile.Acts) // it is meant, so the file is not unchanged
+	if isRestUnchanged && !changesActs && !explainsOmission {
 		return
 	}
-	inFile.Acts = slices.Concat(acts.stated, acts.later)
+	inFile.Acts = acts
 	if !slices.Contains(p.baseline.HeldHere, inFile.ID) { // past minutes go on following the standing rule
 		inFile.Charter = fileDecision.Charter
 		if !p.changesVotersSide(inFile.ID) && differsOnlyInWording(fileDecision, recorded.Decision) {

@@ -8,17 +8,15 @@ import (
 	"tavolo/pkg/text/placeholder"
 )
 
-// This file keeps an import from bringing back an erased text or name. Tavolo cannot tell the old wording from a new
-// one, so a file never replaces an erased text.
+// This file lets an import compare a file with a record that has lost texts and names since. Only a current file replaces
+// an erased text, and never a title of the group or of an item, which other meetings share.
 
-// erasureKeeper counts the texts of a file that it discards, and lists those that it lets change a recorded one.
+// erasureKeeper counts the texts of a file that it discards.
 type erasureKeeper struct {
-	record  *Recorded
-	ignored int
-	changes []textChange
+	record         *Recorded
+	ignored        int
+	replacesErased bool
 }
-
-type textChange struct{ from, to string }
 
 // keepErasedTexts puts the record's note in place of each erased text of f, and the recorded wording in place of
 // one that differs only by hidden names. f must be a copy from normalize.
@@ -27,7 +25,9 @@ func keepErasedTexts(f *File, recorded *Recorded) *erasureKeeper {
 	keep := func(inFile, inRecord any) { keeper.keep(reflect.ValueOf(inFile).Elem(), reflect.ValueOf(inRecord)) }
 
 	if recorded.Session != nil {
+		keeper.replacesErased = recorded.IsCurrent
 		keep(f, *recorded.Session)
+		keeper.replacesErased = false
 	}
 	if recorded.Initiative != nil {
 		keep(&f.Initiative, *recorded.Initiative)
@@ -53,15 +53,15 @@ func (r *Recorded) decisionsBeside(itemID string) (decisions []Decision) {
 func (k *erasureKeeper) keep(inFile, recorded reflect.Value) {
 	switch inFile.Kind() {
 	case reflect.String:
-		if placeholder.IsErased(recorded.String()) {
-			if text := inFile.String(); text != "" && !placeholder.IsErased(text) {
-				k.ignored++
-			}
+		text, isErased := inFile.String(), placeholder.IsErased(recorded.String())
+		fillsErased := isErased && text != "" && !placeholder.IsErased(text)
+		switch {
+		case fillsErased && k.replacesErased:
+		case fillsErased:
+			k.ignored++
 			inFile.Set(recorded)
-		} else if k.record.isSameText(inFile.String(), recorded.String()) {
+		case isErased, k.record.isSameText(text, recorded.String()):
 			inFile.Set(recorded)
-		} else {
-			k.changes = append(k.changes, textChange{from: recorded.String(), to: inFile.String()})
 		}
 	case reflect.Struct:
 		for i := range inFile.NumField() {

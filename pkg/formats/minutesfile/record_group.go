@@ -67,6 +67,11 @@ func (r *Recorded) isOutdated(inFile formerGroup) bool {
 	return false
 }
 
+func (r *Recorded) hasFormerTitle(group Initiative) bool {
+	isRenamed := group.Title != "" && !r.isSameText(group.Title, r.Initiative.Title)
+	return isRenamed && (r.isOutdated(group.description()) || r.isOutdated(group.completedFrom(*r.Initiative).description()))
+}
+
 // outdatedNames leaves out a name that this meeting's file replaced, so that the file can undo its own correction.
 func (r *Record) outdatedNames(decrypt Open) (names []string) {
 	for _, former := range r.Workspace.FormerNames {

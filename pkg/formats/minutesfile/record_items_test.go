@@ -47,7 +47,7 @@ items: [{id: i1, %s}]
 		steps, result := minutesfile.Steps(f, recorded, idsAsPseudonyms(f)), "changed"
 		if len(steps) == 0 {
 			result = "unchanged"
-		} else if len(minutesfile.Conflicts(f, recorded, false)) > 0 {
+		} else if len(minutesfile.Conflicts(f, recorded)) > 0 {
 			steps, result = nil, "refused"
 		}
 		for _, s := range steps {

@@ -86,17 +86,18 @@ func (p *importPlan) recordParagraphs(item string, texts []string, path string) 
 }
 
 // editNotes keeps each recorded paragraph that the file repeats, as typed or as exported, writes the file's others and
-// removes the rest. A file without notes changes none, because it may be older than they are. Nor does a file bring back
-// notes of which a part was deleted.
+// removes the rest, except those that an export omits. Only a current file removes all notes, or changes those of which
+// a part was deleted.
 func (p *importPlan) editNotes(key string, texts []string) (edits []*commandv1.ParagraphEdit) {
 	recorded := p.baseline.Notes[key]
-	if len(texts) == 0 || slices.ContainsFunc(recorded, func(r RecordedParagraph) bool { return r.Forgotten }) {
+	mayBeOlder := len(texts) == 0 || slices.ContainsFunc(recorded, func(r RecordedParagraph) bool { return r.Forgotten })
+	if mayBeOlder && !p.baseline.IsCurrent {
 		return nil
 	}
 
 	remove := func(paragraphs []RecordedParagraph) {
 		for _, r := range paragraphs {
-			if r.Typed != "" {
+			if r.Typed != "" && (r.Shown != "" || !p.baseline.IsCurrent) {
 				edits = append(edits, &commandv1.ParagraphEdit{Paragraph: r.ID, Base: r.Version})
 			}
 		}

@@ -35,6 +35,8 @@ type testRecord struct {
 	aggregates map[aggregate.Key]*aggregate.Aggregate
 	seq        uint64
 	events     []*eventv1.Event
+	// isFileCurrent makes recorded answer for a file that has the current version.
+	isFileCurrent bool
 }
 
 func newTestRecord(t reporter) *testRecord {
@@ -307,6 +309,9 @@ func (record *testRecord) recorded() *minutesfile.Recorded {
 	recorded := &minutesfile.Recorded{}
 	if err = errors.Join(err, json.Unmarshal(wire, recorded)); err != nil {
 		record.t.Fatalf("encode and decode Recorded: %v\n%s", err, wire)
+	}
+	if record.isFileCurrent {
+		recorded.MarkCurrent()
 	}
 
 	return recorded

@@ -194,7 +194,7 @@ func TestOlderFileKeepsLaterSteps(t *testing.T) {
 	}
 }
 
-func TestFileRemovesAnActOnPurpose(t *testing.T) {
+func TestCurrentFileRemovesTheActsThatItOmits(t *testing.T) {
 	t.Parallel()
 
 	act := func(kind eventv1.ActKind) proto.Message {
@@ -202,29 +202,21 @@ func TestFileRemovesAnActOnPurpose(t *testing.T) {
 	}
 	const begun, refused, done = minutesfile.ActBegun, minutesfile.ActImplementationRefused, minutesfile.ActImplemented
 	for name, c := range map[string]struct {
-		edit func(*minutesfile.Decision)
-		want []minutesfile.ActKind
+		from, to int
+		want     []minutesfile.ActKind
 	}{
-		"before one that it repeats": {func(d *minutesfile.Decision) { d.Acts = d.Acts[1:] }, []minutesfile.ActKind{refused, done}},
-		"with a reason": {
-			func(d *minutesfile.Decision) {
-				d.Acts, d.CorrectedBecause = d.Acts[:1], []string{"It was never refused"}
-			},
-			[]minutesfile.ActKind{begun, done},
-		},
-		"by changing its day": {
-			func(d *minutesfile.Decision) { d.Acts[1].At = d.Acts[1].At.AddDate(0, 0, -1) },
-			[]minutesfile.ActKind{begun, refused, done},
-		},
+		"the first":    {1, 3, []minutesfile.ActKind{refused, done}},
+		"the last":     {0, 2, []minutesfile.ActKind{begun, refused}},
+		"the last two": {0, 1, []minutesfile.ActKind{begun}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			record := importFile(t, minutesWith(t, theDecision))
-			begin := &commandv1.RecordFollowUp{Workspace: "dsm", Decision: outcomeID, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_BEGUN}
-			record.facilitate(begin, act(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED))
-			f := record.export()
-			record.facilitate(act(eventv1.ActKind_ACT_KIND_IMPLEMENTED))
+			record.facilitate(followUp(eventv1.FollowUpStep_FOLLOW_UP_STEP_BEGUN, ""),
+				act(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED), act(eventv1.ActKind_ACT_KIND_IMPLEMENTED))
 
-			c.edit(&f.Items[0].Decisions[0])
+			f := record.export()
+			f.Items[0].Decisions[0].Acts = f.Items[0].Decisions[0].Acts[c.from:c.to]
+			record.isFileCurrent = true
 			record.correctWith(t, f)
 			record.wantActs(t, c.want...)
 		})

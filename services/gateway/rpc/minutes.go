@@ -79,16 +79,6 @@ func (api *API) importMinutes(
 	return api.Import(ctx, req, permit)
 }
 
-type freshFileKey struct{}
-
-// WithFreshFile marks the import of a file that a form has just exported and changed, and that so predates no erasure.
-func WithFreshFile(ctx context.Context) context.Context {
-	return context.WithValue(ctx, freshFileKey{}, true)
-}
-
-// IsFreshFile reports whether ctx comes from WithFreshFile.
-func IsFreshFile(ctx context.Context) bool { return ctx.Value(freshFileKey{}) != nil }
-
 func (api *API) checkPreviewed(ctx context.Context, _ *access.Request, preview *apiv1.PreviewMinutesRequest) error {
 	return api.checkMinutes(ctx, "minutes", preview.File)
 }

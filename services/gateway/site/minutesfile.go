@@ -32,7 +32,7 @@ func LoadMinutesFile(r *Request, session string) (*minutesfile.File, error) {
 
 // CorrectWithFile imports a changed file from LoadMinutesFile.
 func CorrectWithFile(r *Request, file *minutesfile.File, reason string) (*commandv1.Receipt, error) {
-	receipt, err := rpc.ImportMinutes.Call(rpc.WithFreshFile(r.Context()), r.API, &apiv1.ImportMinutesRequest{
+	receipt, err := rpc.ImportMinutes.Call(r.Context(), r.API, &apiv1.ImportMinutesRequest{
 		Name: r.Say("page/minutes") + ".json", File: minutesfile.JSON(file), Because: reason, Replace: true,
 	})
 	if refusal, ok := errors.AsType[*decider.Refusal](err); ok && refusal.Code == "minutes/refused" {

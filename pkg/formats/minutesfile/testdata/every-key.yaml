@@ -226,3 +226,4 @@ refused_items:
     documents: [{title: Il preventivo, url: "https://example.org/cinema"}]
 opening_notes: [La seduta si apre in giardino.]
 closing_notes: [La seduta è tolta alle cinque.]
+version: v0

@@ -38,14 +38,27 @@ func (turns exportTurns) export(
 
 func exportMinutes(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ExportMinutesRequest,
-) (*apiv1.ExportMinutesResponse, error) {
+) (_ *apiv1.ExportMinutesResponse, err error) {
 	if !req.WithLaterChanges {
-		var err error
 		if ws, err = ws.AsApproved(ctx, req.Session); err != nil {
 			return nil, err
 		}
 	}
 
+	file, err := buildMinutesFile(ctx, ws, req)
+	if err != nil {
+		return nil, err
+	}
+
+	encoded := minutesfile.JSON(file)
+	if problem, isExceeded := minutesfile.ExceededLimit(encoded); isExceeded { // every exported file can be imported
+		return nil, decider.Refuse("session/too-large-for-file", "size", problem.Args["size"], "limit", problem.Args["limit"])
+	}
+	return &apiv1.ExportMinutesResponse{File: encoded, Sequence: ws.Sequence()}, nil
+}
+
+// buildMinutesFile states a version only in a file that can correct the meeting: one of today's record, with sides.
+func buildMinutesFile(ctx context.Context, ws *store.Workspace, req *apiv1.ExportMinutesRequest) (*minutesfile.File, error) {
 	initiativeID, localSessionID, _ := strings.Cut(req.Session, ":")
 	record, err := readMinutes(ctx, ws, initiativeID, localSessionID, nil)
 	switch {
@@ -69,15 +82,24 @@ func exportMinutes(
 	err = ws.Decrypter().In(record.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		file = build(decrypt)
 	})
-	if err != nil {
-		return nil, err
+	if err == nil && !req.WithoutCapacities && ws.ApprovalSeq() == 0 {
+		file.Version = minutesfile.VersionOf(file)
+	}
+	return file, err
+}
+
+// isCurrentVersion takes a recorded session.
+func isCurrentVersion(ctx context.Context, ws *store.Workspace, req *apiv1.RecordedRequest) (bool, error) {
+	if req.Version == "" {
+		return false, nil
 	}
 
-	encoded := minutesfile.JSON(file)
-	if problem, isExceeded := minutesfile.ExceededLimit(encoded); isExceeded { // every exported file can be imported
-		return nil, decider.Refuse("session/too-large-for-file", "size", problem.Args["size"], "limit", problem.Args["limit"])
+	export := &apiv1.ExportMinutesRequest{Session: req.Initiative + ":" + req.Session, WithLaterChanges: true}
+	today, err := buildMinutesFile(audience.In(ctx, audience.MinutesFile), ws, export)
+	if decider.CodeOf(err) == "session/not-open" {
+		return false, nil
 	}
-	return &apiv1.ExportMinutesResponse{File: encoded, Sequence: ws.Sequence()}, nil
+	return err == nil && today.Version == req.Version, err
 }
 
 // getRecorded returns, as JSON, what the event log already contains about the session of an imported file, so that the
@@ -114,13 +136,23 @@ func getRecorded(
 	decrypter := ws.Decrypter()
 	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		existing = aggregates.Recorded(decrypt)
-		existing.PastErasures = aggregates.PastErasures(decrypt, ws.IsErased)
+		aggregates.AddErasures(existing, decrypt, ws.IsErased)
 		if approved != nil {
 			existing.AsApproved = approved.Recorded(decrypt)
 		}
 	})
 	if err != nil {
 		return nil, err
+	}
+
+	if existing.Session != nil {
+		isCurrent, err := isCurrentVersion(ctx, ws, req)
+		if err != nil {
+			return nil, err
+		}
+		if isCurrent {
+			existing.MarkCurrent()
+		}
 	}
 
 	existing.MarkedNames, existing.MarkedTexts = decrypter.MarkedNames(), decrypter.MarkedTexts()
@@ -213,6 +245,8 @@ func readMinutes(
 
 	if meeting != nil {
 		record.Session = meeting.Session
+		record.IsWrittenInTavolo = slices.ContainsFunc(slices.Concat(items, decisions, []*aggregate.Aggregate{meeting}),
+			func(part *aggregate.Aggregate) bool { return part.IsWrittenInTavolo(sessionID) })
 	}
 	for _, vote := range decisions {
 		record.Decisions = append(record.Decisions, minutesfile.DecisionRecord{ID: vote.ID, State: vote.Decision})
