@@ -59,7 +59,11 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		summary, err = importer.ImportAll(ctx, t, files, importer.File.InitiativeKey, client.Import)
 		return err
 	})
+	outdated := strings.Join(slices.Sorted(slices.Values(summary.Outdated)), "\n")
 	if err != nil {
+		if outdated != "" {
+			_, _ = fmt.Fprintln(t.Err, outdated)
+		}
 		return err
 	}
 
@@ -78,8 +82,8 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if notOverwritten := summary.SkippedTexts; notOverwritten > 0 {
 		_, err = fmt.Fprintln(t.Out, terminal.Sentence("minutes/words-kept", "n", notOverwritten))
 	}
-	if len(summary.Outdated) > 0 {
-		return terminal.Refusal(strings.Join(slices.Sorted(slices.Values(summary.Outdated)), "\n"))
+	if outdated != "" {
+		return terminal.Refusal(outdated)
 	}
 	return err
 }

@@ -80,6 +80,9 @@ func TestOutdatedFileChangesNothing(t *testing.T) {
 		"a new name": {command: func(e *notedMeeting) proto.Message {
 			return &commandv1.NameParticipant{Workspace: DSM, Initiative: Orari, Participant: e.ids["Tobia"], Name: ClearText("Tobi")}
 		}},
+		"a correction with a version": {command: func(e *notedMeeting) proto.Message {
+			return &apiv1.ImportMinutesRequest{File: []byte(strings.Replace(e.todaysFile(), "un pulmino", "un autobus", 1))}
+		}},
 		"a letter": {keepsFirstFile: true, command: func(*notedMeeting) proto.Message {
 			return &commandv1.SendLetter{Workspace: DSM, Initiative: Orari, Letter: "l1", Requests: []string{filedRequest}}
 		}},
@@ -99,8 +102,12 @@ func TestOutdatedFileChangesNothing(t *testing.T) {
 			today := e.todaysFile()
 			edited := strings.NewReplacer("di sera", "di notte").Replace
 
-			ExpectCode(t, "the unchanged export", e.tryImport(older), "")
-			ExpectCode(t, "the unchanged first file", e.tryImport(filedMinutes), "")
+			wantOfUnedited := ""
+			if strings.Contains(today, "un autobus") { // they would undo that
+				wantOfUnedited = "minutes/outdated"
+			}
+			ExpectCode(t, "the unedited export", e.tryImport(older), wantOfUnedited)
+			ExpectCode(t, "the unedited first file", e.tryImport(filedMinutes), wantOfUnedited)
 			ExpectCode(t, "the changed export", e.tryImport(edited(older)), "minutes/outdated")
 			if !c.keepsFirstFile {
 				ExpectCode(t, "the changed first file", e.tryImport(edited(filedMinutes)), "minutes/outdated")
@@ -144,6 +151,44 @@ func TestCurrentFileCannotOmitAStepThatAMeetingReported(t *testing.T) {
 
 	current := versionKey.ReplaceAllString(withoutAnswer, versionKey.FindString(e.todaysFile()))
 	ExpectCode(t, "the import", e.tryImport(current), "minutes/refused")
+}
+
+func TestOlderFileBringsNoErasedNameBackIntoTheNotes(t *testing.T) {
+	t.Parallel()
+
+	e := openFiledMeeting(t)
+	absent := e.operator.AddByName("Teodolinda Marra", "user")
+	older := strings.Replace(filedMinutes, "Serve di sera.", "Teodolinda Marra è in reparto.", 1)
+	ExpectCode(t, "the note", e.tryImport(older), "")
+	MustCallAs[apiv1.ForgetPersonResponse](e.operator, &apiv1.ForgetPersonRequest{
+		Workspace: DSM, Initiative: Orari, Participant: absent, Reason: "Lo chiede", AtOnce: true,
+	})
+	Until(t, "her keys are gone", func() bool { return !strings.Contains(e.server.ImportBaseline("marzo"), "Teodolinda") })
+
+	ExpectCode(t, "the older file", e.tryImport(strings.Replace(older, "è in", "è ancora in", 1)), "minutes/outdated")
+}
+
+func TestCurrentFileKeepsTheWordsThatItLacks(t *testing.T) {
+	t.Parallel()
+
+	e := openFiledMeeting(t)
+	ExpectCode(t, "the words", e.tryImport(strings.NewReplacer(
+		"Serve di sera.", "Costa molto. Lia teme il freddo.",
+		"contributions: [", "contributions: [{by: x2, kind: proposal, text: Io guido.}, ").Replace(filedMinutes)), "")
+	allowWords := func(given bool) {
+		e.send(e.operator, &commandv1.StateConsents{
+			Workspace: DSM, Initiative: Orari, Participant: e.ids["Lia"],
+			Consents: []*eventv1.ConsentStated{{Participant: e.ids["Lia"], Consent: "words_in_minutes", Given: given}},
+		})
+	}
+
+	allowWords(false)
+	ExpectCode(t, "a change beside her sentence", e.tryImport(strings.Replace(e.todaysFile(), "molto", "poco", 1)), "minutes/refused")
+	withoutFirst := regexp.MustCompile(`\{[^{}]*Io guido[^{}]*\},`).ReplaceAllString(e.todaysFile(), "")
+	ExpectCode(t, "the contribution before hers", e.tryImport(withoutFirst), "")
+
+	allowWords(true)
+	ExpectTexts(t, "today's file", e.todaysFile(), "Abito lontano.", "teme il freddo", "!Io guido")
 }
 
 func TestOutdatedFileDoesNotStopTheOthers(t *testing.T) {

@@ -390,14 +390,14 @@ func (c *canary) countSealedFiles() (n int) {
 	return n
 }
 
-// importOldMinutes imports old minutes that name the forgotten person. The import is refused with the position of the
-// name, and succeeds once name and texts are removed.
+// importOldMinutes imports old minutes that name the forgotten person. The import is refused, and
+// succeeds once name and texts are removed, because the file then changes nothing.
 func (c *canary) importOldMinutes(file []byte) {
 	c.t.Helper()
 
 	name := WriteFile(c.t, filepath.Join(c.t.TempDir(), "canto.yaml"), file)
 	args := []string{"import", name, "--server", c.base, "--data", c.data}
-	ExpectCommand(c.t, terminal.ExitRefused, "remove their name", args...)
+	ExpectCommand(c.t, terminal.ExitRefused, "Nothing was recorded", args...)
 
 	file = regexp.MustCompile(`, "(name|text)": "zzcanarino[^"]*"`).ReplaceAll(file, nil)
 	file = regexp.MustCompile(`(?s)"documents": \[.*?\],\s*|,\s*"disputes": \[.*?\]`).ReplaceAll(file, nil)

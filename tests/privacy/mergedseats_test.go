@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"tavolo/pkg/domain/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -159,4 +160,55 @@ func TestFirstBrowserReadsNoSideOfASilentSeat(t *testing.T) {
 		}
 	}
 	curious.ExpectPage("/me/data.json", nil, http.StatusOK, "!researcher")
+}
+
+func TestWrongMergeLeavesNoSideWithTheOtherSeat(t *testing.T) {
+	t.Parallel()
+
+	const session = Orari + ":sera"
+	_, giulia := StartWithExample(t)
+	curious, first := enterAs(giulia, "Carlo", "")
+	_, second := enterAs(giulia, "Vera", "researcher")
+	giulia.SendAll(
+		&commandv1.PrepareSession{Workspace: DSM, Session: session, Title: ClearText("Sera")},
+		&commandv1.OpenSession{Workspace: DSM, Session: session},
+		&commandv1.SeatParticipants{Workspace: DSM, Session: session, Seats: []*eventv1.ParticipantSeated{{Participant: first}}},
+		&commandv1.CloseSession{Workspace: DSM, Session: session},
+	)
+	expectNoSide := func(when string) {
+		t.Helper()
+		meeting := MustCallAs[apiv1.SessionView](curious, &apiv1.GetSessionRequest{Workspace: DSM, Session: session})
+		ExpectTexts(t, "the meeting "+when, meeting.String(), "Carlo", "!researcher")
+		curious.ExpectPage("/me/data.json", nil, http.StatusOK, "!researcher")
+	}
+
+	mergeSeats(giulia, first, second)
+	expectNoSide("during the merge")
+
+	giulia.SendAll(
+		&commandv1.PrepareSession{Workspace: DSM, Session: session + "-2", Title: ClearText("Dopo")},
+		&commandv1.OpenSession{Workspace: DSM, Session: session + "-2"},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: session, InSession: session + "-2", Read: decidertest.LatestMinutes()},
+	)
+	MustCallAs[apiv1.MergeSeatsResponse](giulia,
+		&apiv1.SplitSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: second, From: first})
+	expectNoSide("after the approval and the split")
+}
+
+func TestStrangerWhoStaysLeavesHerSeatsMerged(t *testing.T) {
+	t.Parallel()
+
+	_, giulia := StartWithExample(t)
+	ugo, ugoSeat := enterAs(giulia, "Ugo", "family")
+	_, lost := enterAs(giulia, "Lidia Persa", "user")
+	phone, found := enterAs(giulia, "Lia Nuova", "user")
+	mergeSeats(giulia, lost, found)
+	mergeSeats(giulia, ugoSeat, lost)
+
+	MustCallAs[apiv1.MeView](phone, &apiv1.AskToBeForgottenRequest{})
+	MustCallAs[apiv1.MeView](ugo, &apiv1.StayRequest{})
+	group := giulia.Initiative()
+	if FindParticipant(group, found).MergedInto != lost || FindParticipant(group, lost).MergedInto != "" {
+		t.Errorf("the people are %v, want her two seats merged, and Ugo apart", group.Participants)
+	}
 }

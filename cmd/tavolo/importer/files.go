@@ -15,6 +15,8 @@ import (
 	"tavolo/pkg/domain/decider"
 	"tavolo/pkg/formats/minutesfile"
 	"tavolo/pkg/text/catalogue"
+	"tavolo/pkg/text/markedtext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 // File is a minutes file to import.
@@ -123,10 +125,19 @@ func (messageIn fileError) forAPI() error {
 	return refusal.WithPrivateArgs("problems@it", messageIn(catalogue.Italian))
 }
 
-func refuseUnanswered(questions []minutesfile.Question) error {
+func refuseOutdated(meeting *apiv1.RecordedRequest) error {
+	address := "/v1/workspaces/" + meeting.Workspace + "/sessions/" + meeting.Initiative + ":" + meeting.Session
+	return decider.Refuse("minutes/outdated", "address", address+"/minutes.json?with_later_changes")
+}
+
+// refuseUnanswered tells a token nothing that is recorded, because it may be one that only writes.
+func refuseUnanswered(questions []minutesfile.Question, isForToken bool) error {
 	text := func(lang string) string {
 		var lines []string
 		for _, question := range questions {
+			if isForToken {
+				question.Was = markedtext.Ellipsis
+			}
 			lines = append(lines, question.Text(lang))
 		}
 		return strings.Join(lines, "\n")

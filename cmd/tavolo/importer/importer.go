@@ -160,7 +160,11 @@ func (im Importer) attemptImport(
 
 	// The author must first resolve ambiguities, such as whether two names are the same person.
 	if questions := minutesfile.Questions(file.Minutes, existing, file.Answers); len(questions) > 0 {
-		return nil, refuseUnanswered(questions)
+		isSameMeeting := questions[len(questions)-1].Kind != minutesfile.OtherMeeting
+		if isSameMeeting && !im.OnlyAudits && minutesfile.IsOutdated(file.Minutes, existing) { // no answer would help
+			return nil, refuseOutdated(request)
+		}
+		return nil, refuseUnanswered(questions, access.CallerFrom(ctx).APITokenID != "")
 	}
 
 	people, err := im.enrol(ctx, file.Minutes, existing)
@@ -180,9 +184,7 @@ func (im Importer) attemptImport(
 
 	steps := minutesfile.Steps(file.Minutes, existing, people.pseudonyms)
 	if len(steps) > 0 && !im.OnlyAudits && minutesfile.IsOutdated(file.Minutes, existing) {
-		session := request.Initiative + ":" + request.Session
-		return nil, decider.Refuse("minutes/outdated",
-			"address", "/v1/workspaces/"+workspace+"/sessions/"+session+"/minutes.json?with_later_changes")
+		return nil, refuseOutdated(request)
 	}
 	if omitted := minutesfile.OmittedFixedActs(file.Minutes, existing); len(omitted) > 0 {
 		return nil, fileError(omitted.Text)
@@ -209,7 +211,7 @@ func (im Importer) attemptImport(
 		steps = im.addSteps(steps, people.pseudonyms)
 	}
 
-	batch := newBatch(steps, access.CallerFrom(ctx).APITokenID)
+	batch := newBatch(steps, access.CallerFrom(ctx).APITokenID, existing.IsCurrent)
 	if err := permit(workspace, file.Minutes.Initiative.ID, batch.Commands...); err != nil {
 		return nil, err
 	}
@@ -319,12 +321,12 @@ func (im Importer) enrol(ctx context.Context, file *minutesfile.File, recorded *
 
 // newBatch returns the commands of the steps as one batch, marked as an import. apiTokenID identifies the program that
 // sent the file; it is "" if a person sent the file.
-func newBatch(steps []minutesfile.Step, apiTokenID string) *commandv1.CommandBatch {
+func newBatch(steps []minutesfile.Step, apiTokenID string, withVersion bool) *commandv1.CommandBatch {
 	batch := &commandv1.CommandBatch{}
 	correlationID := uuid.NewV7().String()
 	for _, step := range steps {
 		step.Command.Id = uuid.NewV7().String()
-		step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: apiTokenID}
+		step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: apiTokenID, WithVersion: withVersion}
 		step.Command.Correlation = correlationID
 		batch.Commands = append(batch.Commands, step.Command)
 	}

@@ -68,12 +68,52 @@ func TestMergesKeepTheResultAndSayWhoHasTwoBallots(t *testing.T) {
 			}
 		}
 
-		slices.Reverse(splits)
-		e.must(splits...)
+		// One split, in any order, takes no ballot from anyone who is not merged.
+		e.must(rapid.SampledFrom(splits).Draw(t, "first split"))
+		for seat := range original.Ballots {
+			_, hasBallot := e.decision(d1).Ballots[seat]
+			if !hasBallot && len(e.group().Initiative.IDsOf(seat)) == 1 {
+				t.Fatalf("%s has lost her ballot", seat)
+			}
+		}
+
+		for _, seat := range voters {
+			if first := e.group().Initiative.CanonicalID(seat); first != seat {
+				e.must(&commandv1.SplitSeats{Workspace: "dsm", Initiative: "csm", Participant: seat, From: first, Sessions: []string{s1}})
+			}
+		}
 		vote := e.decision(d1)
 		if !proto.Equal(vote.Tally, original.Tally) || !maps.EqualFunc(vote.Ballots, original.Ballots, decision.Ballot.Same) ||
 			vote.CountedTwice() != nil {
 			t.Fatalf("after the splits: %v from %v, want %v from %v", vote.Tally, vote.Ballots, original.Tally, original.Ballots)
 		}
 	})
+}
+
+func TestNoClaimRemovesTheBallotOfASeatThatWasSplitOff(t *testing.T) {
+	t.Parallel()
+
+	voters := []string{"u1", "u2", "u3", "f1", "f2"}
+	cast := &commandv1.CastBallots{Workspace: "dsm", Decision: d1}
+	for i, voter := range voters {
+		choice := eventv1.Choice_CHOICE_FOR
+		if i >= 3 {
+			choice = eventv1.Choice_CHOICE_AGAINST
+		}
+		cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: voter, Choice: choice})
+	}
+
+	e := newEvening(t, members(voters...), voters...)
+	e.must(
+		usualRule(byMajority), &commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
+		&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, WithGroupTerms: true},
+		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, cast,
+		&commandv1.CloseVoting{Workspace: "dsm", Decision: d1}, closeEvening, mergeSeats,
+	)
+	e.approveInNextMeeting()
+	e.must(splitSeats)
+
+	e.try(t, byMember("u1", &commandv1.ContestMinutes{
+		Workspace: "dsm", Decision: d1, By: "u1", Ballot: &eventv1.BallotClaim{Choice: eventv1.Choice_CHOICE_FOR},
+	})).Refused("decision/seats-split")
 }

@@ -73,7 +73,7 @@ func followPeople(cmd *commandv1.Command, earlier []SideEffect, load Load, now t
 			continue
 		}
 
-		ofMeeting, err := followPeopleIn(key, seatsOfCommand(cmd), loadChanged, now)
+		ofMeeting, err := followPeopleIn(key, cmd, loadChanged, now)
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +96,7 @@ func seatsOfCommand(cmd *commandv1.Command) []string {
 	return nil
 }
 
-func followPeopleIn(meetingKey Key, seats []string, load Load, now time.Time) (changes []SideEffect, err error) {
+func followPeopleIn(meetingKey Key, cmd *commandv1.Command, load Load, now time.Time) (changes []SideEffect, err error) {
 	group, groupErr := load(meetingKey.groupKey())
 	meeting, meetingErr := load(meetingKey)
 	if err := cmp.Or(groupErr, meetingErr); err != nil {
@@ -104,7 +104,8 @@ func followPeopleIn(meetingKey Key, seats []string, load Load, now time.Time) (c
 	}
 
 	f := following{group: group.Initiative, room: VoteContext(group, meeting), before: meeting, after: meeting, load: load, now: now}
-	for _, seat := range seats {
+	f.isMergeByAnother = cmd.GetMergeSeats() != nil && cmd.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_PARTICIPANT
+	for _, seat := range seatsOfCommand(cmd) {
 		if !f.group.ShowsSide(seat) {
 			f.restated = append(f.restated, f.group.IDsOf(seat)...)
 		}
@@ -141,10 +142,11 @@ type following struct {
 	group *initiative.State
 	room  decision.Room
 	// before and after are the meeting without and with today's sides.
-	before, after *Aggregate
-	restated      []string
-	load          Load
-	now           time.Time
+	before, after    *Aggregate
+	restated         []string
+	isMergeByAnother bool
+	load             Load
+	now              time.Time
 }
 
 // sideUpdate takes the log sequence of what holds the copies. A side that began after the close which followed it is a
@@ -185,7 +187,8 @@ func (f following) eventsOfOutcome(key Key) ([]*eventv1.Event, error) {
 	recorded := vote.Decision.RecordedSides(attendees)
 	isReplacedByAnother := func(side *eventv1.AddedSide) bool {
 		by := f.group.PersonOf(side.Participant).Side.Source.Kind
-		return recorded[side.Participant] != decision.Capacity{} && (by == person.EnteredAnswer || by == person.ImportedAnswer)
+		isByAnother := f.isMergeByAnother || by == person.EnteredAnswer || by == person.ImportedAnswer
+		return isByAnother && recorded[side.Participant] != decision.Capacity{}
 	}
 	if slices.ContainsFunc(sides.Sides, isReplacedByAnother) {
 		change := outcomeChange{load: f.load, now: f.now}

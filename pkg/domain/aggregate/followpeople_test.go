@@ -111,6 +111,17 @@ func TestCorrectionOfALaterSideLeavesEarlierMeetings(t *testing.T) {
 	}
 }
 
+func TestMergeDoesNotTurnAChangeIntoACorrection(t *testing.T) {
+	t.Parallel()
+
+	merge := merging("p2", "u1")
+	merge.Sessions = []string{s1}
+	e := newEvening(t, members("p1", "u1", "p2"), "p1", "u1")
+	e.must(agreement(groupDecides), closeEvening, statesSide("u1", "professional"))
+	e.must(decidertest.Asked(&eventv1.Actor{Participant: "p2"}, correctsSide("p2", "professional")), merge)
+	e.wantSideRole(role.Decisive)
+}
+
 func TestApprovalCatchesUpWithACorrectedSide(t *testing.T) {
 	t.Parallel()
 

@@ -208,7 +208,8 @@ func altersApprovedMinutes(event *eventv1.Event) bool {
 		return true
 	case *eventv1.Event_AgreementAnswersCounted: // the approval itself starts the count
 		return true
-	case *eventv1.Event_SidesAdded, *eventv1.Event_CapacityNoted: // the approval itself adds the last ones
+	case *eventv1.Event_SidesAdded, *eventv1.Event_CapacityNoted, *eventv1.Event_AttendeeMerged, *eventv1.Event_ElectorMerged,
+		*eventv1.Event_ElectorSplit, *eventv1.Event_DoubleBallotsNoted: // the approval itself catches up with people
 		return true
 	case *eventv1.Event_ContributionWorded:
 		if edit := fact.ContributionWorded; edit.Text != nil && edit.EnteredBy == "" {

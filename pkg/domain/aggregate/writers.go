@@ -6,13 +6,16 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file says whether only minutes files have written a meeting (docs/minutes.md, "Correcting with a file").
+// This file says whether only minutes files without a version have written a meeting (docs/minutes.md, "Correcting with a file").
 
 // IsWrittenInTavolo reports whether a person or a program has written a session, one of its decisions, or what was said
 // in it about an item. sessionID is the session's full id.
 func (a *Aggregate) IsWrittenInTavolo(sessionID string) bool {
-	return slices.Contains(a.writtenInTavolo, sessionID)
+	return slices.Contains(a.writtenInTavolo, sessionID) || slices.Contains(a.writtenInTavolo, everySession)
 }
+
+// everySession stands for all sessions of an item, whose files share its documents.
+const everySession = "*"
 
 // noteWriter takes a commit that has just been folded.
 func (a *Aggregate) noteWriter(seq uint64, commit *eventv1.Commit) {
@@ -23,8 +26,11 @@ func (a *Aggregate) noteWriter(seq uint64, commit *eventv1.Commit) {
 	}
 
 	switch capacity := commit.Actor.GetCapacity(); {
-	case capacity == eventv1.Capacity_CAPACITY_IMPORT, capacity == eventv1.Capacity_CAPACITY_CLERK:
+	case capacity == eventv1.Capacity_CAPACITY_IMPORT && !commit.Actor.WithVersion, capacity == eventv1.Capacity_CAPACITY_CLERK:
 	case a.Kind == Item:
+		if slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool { return e.GetAttachmentRemoved() != nil }) {
+			note(everySession)
+		}
 		for sessionID, saidSeq := range a.Item.SaidSeq {
 			if saidSeq == seq {
 				note(sessionID)

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -58,7 +59,7 @@ type Recount struct {
 	Needed int
 }
 
-func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*eventv1.BallotClaim, error) {
+func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor, room Room) (*eventv1.BallotClaim, error) {
 	if c.Ballot == nil {
 		return nil, nil
 	}
@@ -85,7 +86,7 @@ func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*
 	}
 
 	resultIfCorrected := s.Recount(c.By, &Claim{Choice: requested.Choice, Selection: requested.Selection})
-	return requested, s.checkOutcomeMayChange(resultIfCorrected)
+	return requested, cmp.Or(s.checkStillOnePerson(c.By, room), s.checkOutcomeMayChange(resultIfCorrected))
 }
 
 // checkOutcomeMayChange returns an error if correcting a ballot would change an outcome that is final. An outcome is
@@ -201,7 +202,7 @@ func (s *State) openClaimIndex(voter string) int {
 }
 
 func answerBallotClaim(
-	s *State, c *commandv1.AnswerBallotClaim, actor *eventv1.Actor, at *timestamppb.Timestamp,
+	s *State, c *commandv1.AnswerBallotClaim, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	actorID := actor.GetParticipant()
 	i := s.openClaimIndex(c.ClaimedBy)
@@ -219,7 +220,7 @@ func answerBallotClaim(
 	if !answersInOwnName || !mayConfirm {
 		return nil, decider.Refuse("decision/claim-not-yours-to-answer")
 	}
-	if err := s.checkOutcomeMayChange(recount); err != nil {
+	if err := cmp.Or(s.checkStillOnePerson(c.ClaimedBy, room), s.checkOutcomeMayChange(recount)); err != nil {
 		return nil, err
 	}
 

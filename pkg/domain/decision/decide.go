@@ -198,9 +198,9 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	case *commandv1.Command_NoteMissedDeadline:
 		return emit(noteMissedDeadline(s, c.NoteMissedDeadline, at.AsTime()), nil)
 	case *commandv1.Command_ContestMinutes:
-		return emit(contestMinutes(s, c.ContestMinutes, cmd.Actor, room.Roll))
+		return emit(contestMinutes(s, c.ContestMinutes, cmd.Actor, room))
 	case *commandv1.Command_AnswerBallotClaim:
-		return answerBallotClaim(s, c.AnswerBallotClaim, cmd.Actor, at)
+		return answerBallotClaim(s, c.AnswerBallotClaim, cmd.Actor, room, at)
 	case *commandv1.Command_MakeInquiry:
 		return emit(makeInquiry(s, c.MakeInquiry))
 	case *commandv1.Command_AnswerInquiry:

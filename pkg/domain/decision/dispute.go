@@ -98,18 +98,18 @@ func (s *State) disputeIndex(authorID string) int {
 }
 
 // Each participant can have one open dispute per decision.
-func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
+func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, room Room) (proto.Message, error) {
 	if !s.hasOutcome() {
 		return nil, decider.Refuse("decision/not-closed")
 	}
-	if _, enrolled := roster(c.By); !enrolled {
+	if _, enrolled := room.Roll(c.By); !enrolled {
 		return nil, decider.Refuse("decision/not-enrolled", "participant", c.By)
 	}
 	if s.disputeIndex(c.By) >= 0 {
 		return nil, decider.Refuse("decision/already-contested")
 	}
 
-	ballotCorrection, err := s.checkClaim(c, actor)
+	ballotCorrection, err := s.checkClaim(c, actor, room)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -42,7 +43,15 @@ func (s *State) FollowMerges(room Room) (events []*eventv1.Event) {
 			followed[m.Participant] = first
 		}
 	}
-	follow(followed)
+	if !follow(followed) { // a later merge may have kept the result only because of the one that is split
+		clear(followed)
+		for _, m := range s.Merged {
+			if !m.followsClose {
+				followed[m.Participant] = m.Into
+			}
+		}
+		follow(followed)
+	}
 	for _, duplicate := range slices.Sorted(maps.Keys(room.Merged)) {
 		if followed[duplicate] == "" {
 			if followed[duplicate] = room.Merged[duplicate]; !follow(followed) {
@@ -74,11 +83,13 @@ func (s *State) staysTheSameAs(next *State) bool {
 func (s *State) HasCountedBallots() bool { return s.Phase == Closed && len(s.Ballots) > 0 }
 
 // recountAfterMerge also follows a split. Outsiders lose changed totals, because the difference is one person's ballot.
-func (s *State) recountAfterMerge() {
+// electorsBefore are those without the merge.
+func (s *State) recountAfterMerge(electorsBefore []*eventv1.Elector) {
 	if !s.HasCountedBallots() {
 		return
 	}
 
+	s.SidesChanged = s.SidesChanged || !slices.Equal(electorsBefore, s.Electors)
 	result := s.resultOf(s.Clone())
 	if tally := result.closedEvent(s.StatedOutcome).Tally; !proto.Equal(tally, s.Tally) {
 		s.Tally, s.CorrectedTotals = tally, eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
@@ -155,5 +166,16 @@ func (s *State) secondBallotsOf(voter string) (duplicates []string) {
 func (s *State) countOnce(voter string) {
 	for _, duplicate := range s.secondBallotsOf(voter) {
 		s.foldMerge(&eventv1.ElectorMerged{Participant: duplicate, Into: voter, Elector: s.mergedElector(duplicate, voter, Room{})})
+		s.Merged[len(s.Merged)-1].followsClose = false
 	}
+}
+
+// checkStillOnePerson refuses a claim that would remove another person's ballot. A split does not reach approved minutes.
+func (s *State) checkStillOnePerson(voter string, room Room) error {
+	for _, duplicate := range s.secondBallotsOf(voter) {
+		if room.canonicalID(duplicate) != room.canonicalID(voter) {
+			return decider.Refuse("decision/seats-split")
+		}
+	}
+	return nil
 }

@@ -92,11 +92,13 @@ func evolveFact(s *State, f decider.Fact) {
 	case *eventv1.Event_ElectorJoined:
 		s.foldArrival(e.ElectorJoined, f)
 	case *eventv1.Event_ElectorMerged:
+		before := s.Electors
 		s.foldMerge(e.ElectorMerged)
-		s.recountAfterMerge()
+		s.recountAfterMerge(before)
 	case *eventv1.Event_ElectorSplit:
+		before := s.Electors
 		s.foldUnmerge(e.ElectorSplit.Participant)
-		s.recountAfterMerge()
+		s.recountAfterMerge(before)
 	case *eventv1.Event_DoubleBallotsNoted:
 		s.doubleBallots = e.DoubleBallotsNoted.Ballots
 	case *eventv1.Event_CapacityNoted:

@@ -14,6 +14,8 @@ import (
 // SideConsents says who shows her side to the group today.
 type SideConsents interface {
 	ShownSide(participant string) (side Capacity, isShown bool)
+	// MayReadOwnSide is false for a side that a merge has copied to her seat from another person's.
+	MayReadOwnSide(participant string, side Capacity) bool
 	// ShowsAllSides is true if no one who ever belonged to the group hides a side.
 	ShowsAllSides() bool
 }
@@ -41,7 +43,8 @@ func (k KnownSides) IsShown(participant string, side Capacity) bool {
 
 // Has reports whether the reader may know that a participant had this side.
 func (k KnownSides) Has(participant string, side Capacity) bool {
-	return participant == k.Reader && participant != "" || k.IsShown(participant, side)
+	isOwn := participant == k.Reader && participant != "" && (k.Group == nil || k.Group.MayReadOwnSide(participant, side))
+	return isOwn || k.IsShown(participant, side)
 }
 
 // hiding is what a copy from WithoutSides remembers of its origin.

@@ -36,6 +36,8 @@ type Merged struct {
 	electorsAtOpening []*eventv1.Elector
 	// precedesOpening is true if the decision never had the two ids apart, so that no split can restore them.
 	precedesOpening bool
+	// followsClose is true if a closed outcome followed the merge without anyone's agreement.
+	followsClose bool
 }
 
 // voterState is a snapshot of everything that a vote stores about one participant. It is used to merge duplicate
@@ -216,7 +218,7 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 	duplicateID, originalID := e.Participant, e.Into
 	mergeRecord := Merged{
 		Participant: duplicateID, Into: originalID, electorsAtOpening: s.AtOpening, precedesOpening: s.isBeforeVoting(),
-		duplicate: s.collectVoterState(duplicateID), original: s.collectVoterState(originalID),
+		followsClose: s.Phase == Closed, duplicate: s.collectVoterState(duplicateID), original: s.collectVoterState(originalID),
 	}
 
 	// The merged elector takes the list position of the original id, or of the duplicate if only that is listed.

@@ -67,7 +67,7 @@ func (c comparing) checkStepsStand(heir *State) error {
 }
 
 // isOwn reports whether a step is the corrector's to remove: a running meeting's own, or one that a file stated. In past
-// minutes, a file also removes any other that is not fixed (docs/minutes.md, "Later steps").
+// minutes, a file also removes any other that is not fixed (docs/minutes.md, "Correcting with a file").
 func (c comparing) isOwn(a Act) bool {
 	if c.byFile {
 		return !a.IsLive() || (!c.was.heldInTavolo && !c.was.IsFixed(a))

@@ -61,6 +61,8 @@ func (s shownSides) ShownSide(id string) (decision.Capacity, bool) {
 	return decision.Capacity{Constituency: side}, isShown
 }
 
+func (shownSides) MayReadOwnSide(string, decision.Capacity) bool { return true }
+
 func (s shownSides) ShowsAllSides() bool { return s["all"] != "" }
 
 func TestMembersCopyHasOnlyShownSides(t *testing.T) {

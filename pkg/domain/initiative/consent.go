@@ -29,12 +29,21 @@ const (
 // ConsentsVersion is the version of the consents' current wording. The client has a copy in entering/answer.ts.
 const ConsentsVersion = 3
 
-// ShownSide returns the side of a participant who shows it.
+// ShownSide returns the side of a participant who shows it. A merged duplicate shows only one that it stated itself.
 func (s *State) ShownSide(participant string) (side decision.Capacity, isShown bool) {
-	if !s.ShowsSide(participant) {
+	if !s.ShowsSide(participant) || s.isDuplicate(participant) && s.PersonOf(participant).SideSeat != participant {
 		return decision.Capacity{}, false
 	}
 	return s.LookUpMember(participant)
+}
+
+// MayReadOwnSide reports whether a person may read a side that is recorded under her seat: if it is that of one of the
+// seats that she has today.
+func (s *State) MayReadOwnSide(participant string, side decision.Capacity) bool {
+	stated := person.Side{Constituency: side.Constituency, EmployedByDepartment: side.EmployedByDepartment}
+	return s.IsOwnSide(participant, stated) || slices.ContainsFunc(s.IDsOf(participant), func(seat string) bool {
+		return !s.IsErased(seat) && s.IsOwnSide(seat, stated)
+	})
 }
 
 // ShowsAllSides reports whether all members, also the former ones, show their sides.

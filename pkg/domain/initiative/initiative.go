@@ -247,7 +247,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ParticipantNamed:
 		if i, ok := s.indexByID[e.ParticipantNamed.Participant]; ok {
 			s.Members[i].Name = f.SealedText("name", e.ParticipantNamed.Name)
-			s.Members[i].RenamedInTavolo = f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT
+			s.Members[i].RenamedInTavolo = f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT || f.Actor.WithVersion
 		}
 	case *eventv1.Event_ConsentStated:
 		s.evolveConsent(e.ConsentStated, f)

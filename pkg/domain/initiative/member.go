@@ -24,7 +24,7 @@ type Member struct {
 	// Ref is the encrypted short reference by which a minutes file or another program identifies the member.
 	Ref  decider.Words
 	Name decider.Words
-	// RenamedInTavolo is true if the last change of Name did not come from a minutes file.
+	// RenamedInTavolo is true if the last change of Name did not come from a minutes file without a version.
 	RenamedInTavolo bool
 	// EnrolledThemselves is true if the member came in by invitation, and no one else added them.
 	EnrolledThemselves bool

@@ -3,6 +3,7 @@ package initiative
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -45,6 +46,9 @@ func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.ordered
 func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.With)); err != nil {
 		return nil, err
+	}
+	if slices.ContainsFunc(slices.Concat(s.IDsOf(c.Participant), s.IDsOf(c.With)), s.IsErased) {
+		return nil, decider.Refuse("initiative/forgotten") // no erasure would follow this merge
 	}
 	if c.Participant == c.With {
 		return nil, decider.Refuse("initiative/merge-oneself")

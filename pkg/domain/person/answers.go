@@ -82,7 +82,22 @@ func (d *Directory) RecordSide(id string, side Side) {
 
 	side.Source = d.completed(side.Source, id)
 	stated.side = side
+	if bare := (Side{Constituency: side.Constituency, EmployedByDepartment: side.EmployedByDepartment}); !stated.hasStated(bare) {
+		stated.statedSides = append(slices.Clip(stated.statedSides), bare)
+	}
 	d.seats[id] = stated
+}
+
+func (s seat) hasStated(side Side) bool {
+	return slices.ContainsFunc(s.statedSides, func(stated Side) bool {
+		return stated.Constituency == side.Constituency && stated.EmployedByDepartment == side.EmployedByDepartment
+	})
+}
+
+// IsOwnSide reports whether a side that a meeting has recorded under a seat is that seat's. A merge copies the side of
+// another seat there, and approved minutes keep it after a split.
+func (d *Directory) IsOwnSide(id string, side Side) bool {
+	return !d.seats[id].wasMerged || d.seats[id].hasStated(side)
 }
 
 // RecordConsent stores an answer under a seat. If it is unknown which of a person's seats answered, a no is stored under

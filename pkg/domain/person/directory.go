@@ -32,6 +32,9 @@ type seat struct {
 	side     Side
 	consents []Consent
 	isErased bool
+	// statedSides has each side that the seat ever had, without its source.
+	statedSides []Side
+	wasMerged   bool
 }
 
 // Clone returns a copy that can be changed without changing d.
@@ -68,6 +71,12 @@ func (d *Directory) Link(id, into string) {
 	links := map[string]string{id: into}
 	maps.Copy(links, d.mergedInto)
 	d.setLinks(links)
+
+	for _, id := range d.IDsOf(id) {
+		linked := d.seats[id]
+		linked.wasMerged = true
+		d.seats[id] = linked
+	}
 }
 
 // Unlink undoes the merge of a seat into an earlier one.

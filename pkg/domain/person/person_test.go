@@ -60,7 +60,7 @@ func TestConsentOfAPerson(t *testing.T) {
 		"an own no goes before an entered yes":    {"b own no, a entered yes, merge b a", "no", "no"},
 		"an own yes goes before an entered no":    {"a entered no, b own yes, merge b a", "yes", "yes"},
 		"the first seat's no stays":               {"a own no, b own yes, merge b a", "no", "no"},
-		"the first seat's later yes holds":        {"b own no, a own yes, merge b a", "yes", "yes"},
+		"the first seat's later yes holds":        {"b own no, a own yes, merge b a", "yes", "no"},
 		"she changes her mind on her new phone":   {"a own no, merge b a, b own yes", "yes", "yes"},
 		"a third seat does not undo that":         {"a own no, merge b a, b own yes, merge c a", "yes", "yes"},
 		"a split gives back each answer":          {"a own no, merge b a, b own yes, split b", "no", "yes"},
@@ -103,6 +103,21 @@ func TestSideOfAPerson(t *testing.T) {
 				t.Errorf("after %s: the side is %q and shown %t, want %q and %t", c.steps, side, isShown, c.want, c.isShown)
 			}
 		})
+	}
+}
+
+func TestLaterSeatKeepsItsOwnNo(t *testing.T) {
+	for _, steps := range []string{"b own no, a own yes, merge b a", "b own no, merge b a, a own yes"} {
+		d := play(name, strings.Split(steps, ", ")...)
+		if first, later := answerOf(d, "a", name), answerOf(d, "b", name); first != "yes" || later != "no" {
+			t.Errorf("after %s: %s and %s, want yes for the first seat, and no for the later one", steps, first, later)
+		}
+	}
+}
+
+func TestSurvivingSeatGetsNoSideOfAnErasedOne(t *testing.T) {
+	if got := play(name, "a own side user", "merge b a", "erase a").PersonOf("b").Side.Constituency; got != "" {
+		t.Errorf("the side is %q, want none", got)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 //
 // An answer that she gave during a merge replaces the earlier ones of all her seats. Among the others, a no goes before
 // any earlier yes. Otherwise her own answer goes before an entered one, and then that of the first seat.
+//
+// A later seat keeps its own no for what is recorded under it, because the merge may be wrong.
 func (d *Directory) PersonOf(id string) Person {
 	own := d.seats[id]
 	ids := d.seatsByFirst[d.CanonicalID(id)]
@@ -17,7 +19,7 @@ func (d *Directory) PersonOf(id string) Person {
 	if ids == nil && !slices.ContainsFunc(own.consents, isOfUnknownSeat) { // the usual case, which allocates nothing
 		p = Person{Side: own.side, Consents: own.consents}
 	} else {
-		p = d.resolve(d.IDsOf(id))
+		p = d.resolve(id)
 	}
 
 	p.IsErased = own.isErased || d.seats[d.CanonicalID(id)].isErased
@@ -36,15 +38,20 @@ type candidate[Answer any] struct {
 	seat   string
 }
 
-func (d *Directory) resolve(ids []string) (p Person) {
+func (d *Directory) resolve(asked string) (p Person) {
+	ids := d.IDsOf(asked)
+
 	var sides []candidate[Side]
+	var changedSeq uint64
 	for _, id := range ids {
-		if stated := d.seats[id]; id == ids[0] || !stated.isErased {
+		if stated := d.seats[id]; d.seats[asked].isErased || !stated.isErased {
 			sides = append(sides, candidate[Side]{stated.side, stated.side.Source, id})
+			changedSeq = max(changedSeq, stated.side.SinceSeq)
 		}
 	}
 	side := best(current(sides))
 	p.Side = side.answer
+	p.Side.SinceSeq = changedSeq
 	if side.source.Kind != NotAsked {
 		p.SideSeat = side.seat
 	}
@@ -64,7 +71,11 @@ func (d *Directory) resolve(ids []string) (p Person) {
 	}
 
 	for _, code := range codes {
-		p.Consents = append(p.Consents, best(withoutRefusedYeses(current(byCode[code]))).answer)
+		answer := best(withoutRefusedYeses(current(byCode[code]))).answer
+		if own, _ := (Person{Consents: d.seats[asked].consents}).Consent(code); asked != ids[0] && own.Code != "" && own.IsNo() {
+			answer = own
+		}
+		p.Consents = append(p.Consents, answer)
 	}
 	return p
 }

@@ -207,7 +207,7 @@ func (s *State) FollowSides(update decision.SideUpdate) (facts []proto.Message) 
 
 	for _, seat := range s.Seats {
 		side, _ := update.Roll(seat.Participant)
-		if update.IsDue(seat.Participant, seat.Capacity) && seat.SpeaksFor+side.SpeaksFor == "" {
+		if seat.MergedInto == "" && update.IsDue(seat.Participant, seat.Capacity) && seat.SpeaksFor+side.SpeaksFor == "" {
 			facts = append(facts, sideNoted(seat.Participant, side))
 		}
 	}

@@ -142,6 +142,9 @@ func (r *Record) markReadOnlyParts(baseline *Recorded, item ItemRecord) {
 		authorForbidsQuoting := r.Initiative.Refuses(contribution.By, initiative.WordsInMinutes)
 		if contribution.Withdrawn || contribution.Hidden || authorForbidsQuoting {
 			appendToMap(&baseline.Unsaid, itemID, i)
+			if !contribution.Withdrawn && !contribution.Hidden {
+				appendToMap(&baseline.OnlyRefused, itemID, i)
+			}
 		} else if contribution.Corrections > 0 {
 			appendToMap(&baseline.Mended, itemID, i)
 		}

@@ -52,8 +52,8 @@ func (r *Record) actOrigins(shortIDs map[string]string, sessionEnd time.Time) ma
 	return byDecision
 }
 
-// mergeActs returns the acts that a decision has after a file is imported, and whether the file changes any. Only a
-// current file removes an act that was recorded in Tavolo.
+// mergeActs returns the acts that a decision has after a file is imported, and whether the file changes any. An act that was
+// recorded in Tavolo stays, unless the file means to omit it.
 func (r *Recorded) mergeActs(inFile Decision, recorded []Act) (merged []Act, isChanged bool) {
 	origins := r.Acts[inFile.ID]
 	stated := origins.withoutOutdated(inFile.Acts, recorded)
@@ -64,8 +64,10 @@ func (r *Recorded) mergeActs(inFile Decision, recorded []Act) (merged []Act, isC
 		// A file that repeats a later act was written after this one, so it omits it on purpose.
 		isKnown := func(later Act) bool { return origins.isLive(later) && containsAct(stated, later) }
 		isOmitted := origins.isLive(act) && !containsAct(stated, act)
+		isRestated := slices.ContainsFunc(stated, func(a Act) bool { return a.Kind == act.Kind && !containsAct(recorded, a) })
+		isMeant := r.IsCurrent || isRestated || slices.ContainsFunc(recorded[i:], isKnown)
 		switch {
-		case isOmitted && (origins.isFixed(act) || !r.IsCurrent && !slices.ContainsFunc(recorded[i:], isKnown)):
+		case isOmitted && (origins.isFixed(act) || !isMeant):
 			merged = append(merged, act)
 		case !origins.isFixed(act):
 			changeable = append(changeable, act)
@@ -90,7 +92,11 @@ func OmittedFixedActs(f *File, recorded *Recorded) (problems Problems) {
 	known := (&Recorded{Session: normalize(recorded.Session)}).decisionsByID()
 	for i, item := range normalize(f).Items {
 		for j, d := range item.Decisions {
-			isLost := func(act Act) bool { return recorded.Acts[d.ID].isFixed(act) && !containsAct(d.Acts, act) }
+			isLost := func(act Act) bool {
+				return recorded.Acts[d.ID].isFixed(act) && !slices.ContainsFunc(d.Acts, func(stated Act) bool {
+					return stated.key() == act.key() && (stated.Reason == "" || recorded.isSameText(stated.Reason, act.Reason))
+				})
+			}
 			if slices.ContainsFunc(known[d.ID].Acts, isLost) {
 				problems = append(problems, f.problemAt(f.DecisionPath(i, j)+".id", "minutes/step-stays"))
 			}

@@ -76,6 +76,8 @@ type Recorded struct {
 	// Unsaid marks redacted texts: contributions that were withdrawn, hidden, or withheld by their author. It maps an
 	// item id to indexes of contributions. An import does not change these texts.
 	Unsaid map[string][]int
+	// OnlyRefused lists those of Unsaid that lack only their author's consent, and so stay withheld at any position.
+	OnlyRefused map[string][]int
 	// Mended marks edited texts: contributions that were corrected in Tavolo. It maps an item id to indexes of
 	// contributions. An import does not change these texts, because an older file would undo the correction.
 	Mended map[string][]int

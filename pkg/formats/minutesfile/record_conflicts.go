@@ -16,7 +16,7 @@ import (
 func Conflicts(f *File, recorded *Recorded) Problems {
 	problems := slices.Concat(
 		reusedItemIDs(f, recorded), misspeltSides(f, recorded), adoptedByMinority(f, recorded), idsWithNames(f, recorded),
-		revivedTitles(f, recorded),
+		revivedTitles(f, recorded), lostParagraphs(f, recorded),
 	)
 	return problems[:min(len(problems), MaxProblems)]
 }
@@ -24,10 +24,6 @@ func Conflicts(f *File, recorded *Recorded) Problems {
 // revivedTitles finds the new titles that may be erased ones. The group and its items belong to many meetings, so the
 // file of a new meeting can be older than the erasure.
 func revivedTitles(f *File, recorded *Recorded) (problems Problems) {
-	if recorded.IsCurrent {
-		return nil
-	}
-
 	kept := normalize(f)
 	keepErasedTexts(kept, recorded)
 	if title := kept.Initiative.Title; recorded.GroupLostTitle && title != "" && title != recorded.Initiative.Title {

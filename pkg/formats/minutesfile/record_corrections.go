@@ -163,14 +163,15 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 
 	inFile := &item.Decisions[decisionIndex]
 	acts, changesActs := p.baseline.mergeActs(*inFile, recorded.Acts)
-	explainsOmission := len(newReasons) > 0 && len(acts) > len(inFile.Acts) // it is meant, so the file is not unchanged
+	isKeptAgainstFile := func(a Act) bool { return !containsAct(inFile.Acts, a) && !p.baseline.Acts[inFile.ID].isFixed(a) }
+	explainsOmission := len(newReasons) > 0 && slices.ContainsFunc(acts, isKeptAgainstFile) // so the file is not unchanged
 	if isRestUnchanged && !changesActs && !explainsOmission {
 		return
 	}
 	inFile.Acts = acts
 	if !slices.Contains(p.baseline.HeldHere, inFile.ID) { // past minutes go on following the standing rule
 		inFile.Charter = fileDecision.Charter
-		if !p.changesVotersSide(inFile.ID) && differsOnlyInWording(fileDecision, recorded.Decision) {
+		if !p.changesVotersSide(inFile.ID) && hasSameCount(fileDecision, recorded.Decision) {
 			inFile.restoreWithheldCount(fileDecision)
 		}
 	}
@@ -211,7 +212,8 @@ func sameBallot(a, b Elector) bool {
 // withProtectedTexts returns the contributions of the file's item. If a contribution's text was removed or corrected in
 // Tavolo, the recorded text replaces the file's text. ignored counts the texts of the file that were discarded.
 func (r *Recorded) withProtectedTexts(item Item, recorded []Contribution) (contributions []Contribution, ignored int) {
-	contributions = withOmittedWords(item.Contributions, recorded, r.Unsaid[item.ID])
+	hidden := slices.DeleteFunc(slices.Clone(r.Unsaid[item.ID]), func(i int) bool { return slices.Contains(r.OnlyRefused[item.ID], i) })
+	contributions = withOmittedWords(item.Contributions, recorded, hidden)
 	for _, i := range slices.Concat(r.Unsaid[item.ID], r.Mended[item.ID]) {
 		if i >= len(contributions) || i >= len(recorded) || contributions[i].By != recorded[i].By {
 			continue // the file has no matching contribution at this position

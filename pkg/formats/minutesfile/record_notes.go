@@ -28,6 +28,8 @@ type RecordedParagraph struct {
 	// Forgotten marks a paragraph that was deleted for good.
 	Forgotten bool `json:",omitempty"`
 	HasLayout bool `json:",omitempty"`
+	// HasWithheldWords is true if Shown lacks more than names.
+	HasWithheldWords bool `json:",omitempty"`
 }
 
 func (r *Record) paragraphs(decrypt Open) (byItem map[string][]RecordedParagraph, markedByID map[string]markedtext.Text) {
@@ -41,6 +43,7 @@ func (r *Record) paragraphs(decrypt Open) (byItem map[string][]RecordedParagraph
 		appendToMap(&byItem, notesKey(note.Item), RecordedParagraph{
 			ID: note.ID, Version: note.Version, Forgotten: note.Forgotten,
 			Typed: note.Stored.Typed(), Shown: bullets[i] + shown[i].String(), HasLayout: note.Layout != nil,
+			HasWithheldWords: slices.ContainsFunc(shown[i], func(part markedtext.Part) bool { return part.Gap == markedtext.Withheld }),
 		})
 	}
 
@@ -136,6 +139,25 @@ func (p *importPlan) editNotes(key string, texts []string) (edits []*commandv1.P
 	remove(rest)
 
 	return edits
+}
+
+// lostParagraphs finds the notes in which a current file changes a paragraph whose words the export has only in part.
+func lostParagraphs(f *File, recorded *Recorded) (problems Problems) {
+	check := func(key, path string, texts []string) {
+		isLost := func(r RecordedParagraph) bool {
+			return r.HasWithheldWords && r.Shown != "" && r.Typed != "" && !slices.ContainsFunc(texts, r.equals)
+		}
+		if recorded.IsCurrent && slices.ContainsFunc(recorded.Notes[key], isLost) {
+			problems = append(problems, f.problemAt(path, "minutes/withheld-words"))
+		}
+	}
+
+	check(notesKey(session.Opening), "opening_notes", f.OpeningNotes)
+	for i, item := range f.Items {
+		check(item.ID, itemPath(i)+".notes", item.Notes)
+	}
+	check(notesKey(session.Closing), "closing_notes", f.ClosingNotes)
+	return problems
 }
 
 // equals reports whether a file's text is this paragraph. Either may have a gap where the other has words, because

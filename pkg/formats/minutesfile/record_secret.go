@@ -67,8 +67,11 @@ func (d *Decision) restoreWithheldCount(full Decision) {
 	d.StatedOutcome = full.StatedOutcome
 }
 
-func differsOnlyInWording(a, b Decision) bool {
-	return equalJSON(a.WithoutWording(), b.WithoutWording())
+// hasSameCount ignores the wording, and the terms of a charter that do not affect the count.
+func hasSameCount(a, b Decision) bool {
+	isSameRule := equalJSON(a.rule(), b.rule()) && a.isSecret() == b.isSecret()
+	a.Charter = b.Charter
+	return isSameRule && equalJSON(a.WithoutWording(), b.WithoutWording())
 }
 
 // WithoutWording returns a copy without the question, the amendments and the titles of the options.

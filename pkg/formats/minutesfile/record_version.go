@@ -105,7 +105,9 @@ func (r *Record) AddErasures(recorded *Recorded, decrypt Open, isErased func(dec
 		hasErasure = hasErasure || r.Initiative.IsErased(recorded.Members[person.ID].Participant)
 	}
 	for _, paragraphs := range recorded.Notes {
-		hasErasure = hasErasure || slices.ContainsFunc(paragraphs, func(p RecordedParagraph) bool { return p.Forgotten })
+		hasErasure = hasErasure || slices.ContainsFunc(paragraphs, func(p RecordedParagraph) bool {
+			return p.Forgotten || hasErasedMember && strings.Contains(p.Typed, markedtext.Ellipsis)
+		})
 	}
 	recorded.NeedsVersion = r.IsWrittenInTavolo || hasErasure
 }

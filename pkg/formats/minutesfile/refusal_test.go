@@ -229,7 +229,7 @@ func TestEveryProblemCodeHasAnExample(t *testing.T) {
 		hasExample["minutes/"+c.code] = true
 	}
 
-	for _, code := range []string{"other-title", "erased-title", "step-stays"} { // their tests need a record
+	for _, code := range []string{"other-title", "erased-title", "step-stays", "withheld-words"} { // their tests need a record
 		hasExample["minutes/"+code] = true
 	}
 

@@ -147,13 +147,6 @@ func (fl *Files) collectSeats(ctx context.Context, membership *apiv1.Membership,
 
 	own := cmp.Or(membership.Second, membership.Participant)
 	data, err := fl.collectGroupData(ctx, membership, own, remainingBytes)
-	hasSideOfSilentSeat := slices.ContainsFunc(group.Participants, func(row *apiv1.ParticipantView) bool {
-		return row.Participant == own && row.SideSource.GetOfMergedSeat() && membership.SecondWithheld
-	})
-	if err == nil && hasSideOfSilentSeat { // her attendance and her votes repeat that side
-		data.WithholdSecrets()
-	}
-
 	for _, seat := range access.SeatsOf(group, membership.Participant) {
 		if seat == own || err != nil {
 			continue
@@ -161,7 +154,11 @@ func (fl *Files) collectSeats(ctx context.Context, membership *apiv1.Membership,
 
 		var other owndata.GroupData
 		if other, err = fl.collectGroupData(ctx, membership, seat, remainingBytes); err == nil {
-			if membership.SecretsWithheld || seat != membership.Participant && (membership.SecondWithheld || membership.Second != "") {
+			// An erasure also removes the other account, and with it the record that it never agreed.
+			isErased := slices.ContainsFunc(group.Participants, func(row *apiv1.ParticipantView) bool {
+				return row.Participant == seat && row.Forgotten
+			})
+			if isErased || membership.SecretsWithheld || seat != membership.Participant && (membership.SecondWithheld || membership.Second != "") {
 				other.WithholdSecrets()
 			}
 			data.Append(other)

@@ -125,7 +125,7 @@ func (api *API) splitFromAll(ctx context.Context, target access.InitiativeRef, a
 
 		other := findParticipant(group, seat).GetMergedInto()
 		for _, participant := range group.Participants {
-			if participant.MergedInto == seat {
+			if other == "" && participant.MergedInto == seat { // the earliest takes along the seats that were merged into it
 				other = participant.Participant
 			}
 		}

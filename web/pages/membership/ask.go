@@ -263,11 +263,17 @@ func saveAnswer(r *site.Request, people roster, member *apiv1.ParticipantView) e
 	var command proto.Message
 	if q, isQuestion := findQuestion(r.PathValue("topic")); isQuestion {
 		chosen, ok := q.submitted(form)
-		_, hasReason := reasonQuestion.submitted(form)
-		if !ok || replacesSide(q, member) && chosen.value != q.answer(member) && !hasReason {
+		if !ok {
 			return page.showUnanswered(r)
 		}
-		command = people.recordAnswer(member, chosen, form)
+
+		isSame := chosen.value == q.answer(member)
+		reason, hasReason := reasonQuestion.submitted(form)
+		if replacesSide(q, member) && !isSame && !hasReason {
+			page.Problem = r.Say("page/side-reason-missing")
+			return r.Show(http.StatusUnprocessableEntity, page)
+		}
+		command = people.recordAnswer(member, chosen, isSame || reason.value == sideWasWrong)
 	} else {
 		name, err := rpc.CheckName(form.Get("name"))
 		if err != nil {

@@ -225,7 +225,8 @@ func savePrivateStep(r *site.Request, people roster) error {
 			continue
 		}
 
-		receipt, err := sendForm(r, form, people.recordAnswer(member, chosen, form))
+		const isCorrection = true // the round asks those without an answer, so an earlier one is its own
+		receipt, err := sendForm(r, form, people.recordAnswer(member, chosen, isCorrection))
 		if err != nil {
 			return page.showRefused(r, err)
 		}

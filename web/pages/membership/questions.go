@@ -3,7 +3,6 @@ package membership
 import (
 	"cmp"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -229,7 +228,7 @@ func wordingVersion(consent string) uint32 {
 	return initiative.ConsentsVersion
 }
 
-func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice, form url.Values) proto.Message {
+func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice, isCorrection bool) proto.Message {
 	if chosen.consents != nil {
 		return &commandv1.StateConsents{
 			Workspace: p.workspace, Initiative: p.initiative(), Participant: member.Participant,
@@ -240,8 +239,7 @@ func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice, form 
 	constituency, employed := chosen.side()
 	return &commandv1.DeclareCapacity{
 		Workspace: p.workspace, Initiative: p.initiative(), Participant: member.Participant,
-		Constituency: constituency, EmployedByDepartment: employed, Session: p.runningSession(),
-		Corrects: chosen.value == sideQuestion.answer(member) || form.Get(reasonQuestion.code) == sideWasWrong,
+		Constituency: constituency, EmployedByDepartment: employed, Session: p.runningSession(), Corrects: isCorrection,
 	}
 }
 

@@ -25,6 +25,9 @@ func (b builder) panel() Panel {
 		panel.Links[0] = b.Link("page/print-invitation", b.path("/invitation?print"))
 	} else {
 		panel.MoreLinks = append(panel.MoreLinks, b.Link("page/as-json", b.filePath("minutes.json")))
+		if session.GetApproval().GetApprovedAt() != nil {
+			panel.MoreLinks = append(panel.MoreLinks, b.Link("page/as-json-today", b.filePath("minutes.json?with_later_changes")))
+		}
 	}
 	if mayLeaveGroup(session) {
 		panel.Outside = b.path("/minutes/outside")

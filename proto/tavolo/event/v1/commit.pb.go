@@ -256,7 +256,9 @@ type Actor struct {
 	ByCard bool `protobuf:"varint,120,opt,name=by_card,json=byCard,proto3" json:"by_card,omitempty"`
 	// Only with a side or consents: the pseudonym with which the participant joined. It differs from `participant` if
 	// that seat is merged into an earlier one. Empty up to version 2.0.0.
-	Seat          string `protobuf:"bytes,121,opt,name=seat,proto3" json:"seat,omitempty"`
+	Seat string `protobuf:"bytes,121,opt,name=seat,proto3" json:"seat,omitempty"`
+	// Only with an import: its file had the meeting's current version, as on the pages that correct past minutes.
+	WithVersion   bool `protobuf:"varint,3800,opt,name=with_version,json=withVersion,proto3" json:"with_version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -324,6 +326,13 @@ func (x *Actor) GetSeat() string {
 		return x.Seat
 	}
 	return ""
+}
+
+func (x *Actor) GetWithVersion() bool {
+	if x != nil {
+		return x.WithVersion
+	}
+	return false
 }
 
 // Event is one fact. Readers stop at an event that they do not know, because skipping it could give a wrong state.
@@ -3769,13 +3778,14 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	" \x03(\v2\x16.tavolo.event.v1.EventR\x06events\x12\x16\n" +
 	"\x06method\x18\v \x01(\rR\x06method\x12\x1d\n" +
 	"\n" +
-	"feed_rules\x18\f \x01(\rR\tfeedRules\"\xa3\x01\n" +
+	"feed_rules\x18\f \x01(\rR\tfeedRules\"\xc7\x01\n" +
 	"\x05Actor\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
 	"\aby_card\x18x \x01(\bR\x06byCard\x12\x12\n" +
-	"\x04seat\x18y \x01(\tR\x04seat\"\xe7v\n" +
+	"\x04seat\x18y \x01(\tR\x04seat\x12\"\n" +
+	"\fwith_version\x18\xd8\x1d \x01(\bR\vwithVersion\"\xe7v\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +

@@ -111,7 +111,7 @@ func (tx *Tx) SignOut(device, account string) error {
 }
 
 // OnProbation is an SQL condition on the table device. A device on which a facilitator's word or a personal card signed
-// a person in has limited rights for a day, or until the person approves it. A merge with the seat of another device
+// a person in has limited rights for a day, or until the person approves it. A merge with the seat of another account
 // starts that day again. Bind the Unix time LimitedRightsFor ago.
 var OnProbation = fmt.Sprintf(`(max(
 	coalesce((SELECT created FROM returned
@@ -125,8 +125,7 @@ const lastMergeOfAdmittedDevice = `SELECT max(pair.created) FROM admitted
 		AND pair.first = coalesce(own_merge.first, own.participant)
 	JOIN membership AS other ON other.workspace = own.workspace AND other.initiative = own.initiative
 		AND other.participant IN (pair.first, pair.participant) AND other.account <> own.account
-	WHERE admitted.account = device.account AND holder = '` + devicePrefix + `' || device.id
-		AND EXISTS (SELECT 1 FROM device_person WHERE device_person.account = other.account)`
+	WHERE admitted.account = device.account AND holder = '` + devicePrefix + `' || device.id`
 
 // HoldsCard is an SQL condition on the table device. A device that was signed in with a personal card has limited rights
 // until the person replaces the card's words, because the facilitator who printed them could use them too.

@@ -443,6 +443,10 @@ CREATE TABLE IF NOT EXISTS dismissed (
 	PRIMARY KEY (account, notice, device)
 ) STRICT, WITHOUT ROWID;
 
+-- Up to version 2.0.0 an erasure spared a seat that had not confirmed its merge. Such a seat gets its week from the upgrade.
+UPDATE merged SET created = max(created, unixepoch())
+	WHERE NOT known AND EXISTS (SELECT 1 FROM leaving) AND NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'merge_confirmation');
+
 -- When an account said that a merged seat is its own. Confirmations up to version 2.0.0 have no row.
 CREATE TABLE IF NOT EXISTS merge_confirmation (
 	account TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,

@@ -22,8 +22,8 @@ type mergeCondition string
 
 const anyMerge, noMerge mergeCondition = "TRUE", "FALSE"
 
-// settledMerges are those that the person proved, and those from before the request whose other seat has no account or
-// one that had confirmed it by then. So whoever loses an account has the whole week to object.
+// settledMerges are those that the person proved, and those from before the request that the other seat's account had
+// confirmed by then. So whoever loses an account has the whole week to object.
 //
 // A repetition follows none, because the list names every seat that was erased.
 func (p erasurePlan) settledMerges() mergeCondition {
@@ -31,7 +31,7 @@ func (p erasurePlan) settledMerges() mergeCondition {
 		return noMerge
 	}
 	return mergeCondition(fmt.Sprintf(`(proved_merge.participant IS NOT NULL OR merged.created <= %[1]d AND CASE
-		WHEN holder.account IS NULL THEN TRUE
+		WHEN holder.account IS NULL THEN FALSE
 		WHEN merge_notice.id IS NULL THEN known
 		ELSE EXISTS (SELECT 1 FROM dismissed LEFT JOIN merge_confirmation USING (account, notice)
 			WHERE account = holder.account AND notice = merge_notice.id AND device = ''

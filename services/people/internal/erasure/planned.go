@@ -22,6 +22,8 @@ type Warning struct {
 	ForInactivity bool
 	// OfMergedSeat is true if only a seat is erased, with the person into whom it is merged.
 	OfMergedSeat bool
+	// ForAdministrator is true if that seat is another person's, in a department that the account administers.
+	ForAdministrator bool
 }
 
 // Warnings returns the planned erasures of which an account must get a notice.
@@ -33,6 +35,31 @@ func (e *Eraser) Warnings(ctx context.Context, account string) (warnings []Warni
 				ID: plan.id, Due: time.Unix(plan.due, 0), ForInactivity: e.decryptReason(plan).Unused,
 				OfMergedSeat: plan.isOfMergedSeat(),
 			})
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	ofOthers, err := e.warningsForAdministrator(e.db.Read(ctx), account)
+	return append(warnings, ofOthers...), err
+}
+
+func (e *Eraser) warningsForAdministrator(conn accountdb.Conn, account string) (warnings []Warning, err error) {
+	departments, err := conn.Query(`SELECT workspace FROM membership WHERE account = ?1 AND initiative = '' AND may >= ?2
+		UNION SELECT workspace FROM merged, account WHERE account.id = ?1 AND administers`,
+		account, apiv1.Grant_GRANT_ADMINISTER).Strings()
+	if err != nil || len(departments) == 0 {
+		return nil, err
+	}
+
+	plans, err := readScheduledErasures(conn, `NOT begun AND NOT again`)
+	if err == nil {
+		plans, err = e.withMergedSeats(conn, plans)
+	}
+	for _, plan := range plans {
+		if plan.isOfMergedSeat() && slices.Contains(departments, plan.workspace) {
+			warnings = append(warnings, Warning{ID: plan.id, Due: time.Unix(plan.due, 0), OfMergedSeat: true, ForAdministrator: true})
 		}
 	}
 	return warnings, err

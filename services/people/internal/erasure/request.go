@@ -186,6 +186,11 @@ func (e *Eraser) AddToView(read accountdb.Conn, _ string, view *apiv1.MeView) er
 		return err
 	}
 
+	// Staying cancels them all, so she must not take the erasure of her account for that of one seat.
+	if ofAccount := slices.DeleteFunc(slices.Clone(plans), erasurePlan.isOfMergedSeat); len(ofAccount) > 0 {
+		plans = ofAccount
+	}
+
 	earliest := slices.MinFunc(plans, func(a, b erasurePlan) int { return cmp.Compare(a.due, b.due) })
 	reason := e.decryptReason(earliest)
 	view.ForgottenAt = sqlq.Timestamp(earliest.due)

@@ -70,6 +70,7 @@ const (
 	noticeAccountDeletion   = "leaves"
 	noticeErasureRequested  = "erasure"
 	noticeSeatErasure       = "seat-erasure"
+	noticeOthersSeatErasure = "others-seat-erasure"
 	noticeProposalAnswered  = "answered"
 	noticeProposalDecided   = "decided"
 	noticeReplyReceived     = "replied"

@@ -60,6 +60,8 @@ func (s *noticeSource) currentNotices(
 	for _, planned := range erasures {
 		warning := upcomingNotice(noticeAccountDeletion, planned.ID, planned.Due)
 		switch {
+		case planned.ForAdministrator:
+			warning.kind, warning.manual = noticeOthersSeatErasure, true
 		case planned.OfMergedSeat:
 			warning.kind, warning.manual = noticeSeatErasure, true
 		case !planned.ForInactivity:

@@ -16,6 +16,7 @@ import (
 	"tavolo/pkg/bus/call/query"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decider"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/privacy/audience"
 	"tavolo/pkg/storage/sqlq"
@@ -97,7 +98,7 @@ func getPersonalRecord(
 	var written groupTexts
 	err = eachStreamOfInitiative(ctx, ws, group.ID, func(s stream) error {
 		agg := aggregate.NewReadOnly(s.key)
-		streamEntries, err := s.personalEntries(agg, req.Participant, isOtherMember)
+		streamEntries, err := s.personalEntries(agg, group.Initiative, req.Participant, isOtherMember)
 		entries = append(entries, streamEntries...)
 		written.add(agg)
 		return err
@@ -140,7 +141,7 @@ func getPersonalRecord(
 // personalEntries folds the stream into agg, and returns the events that involve a participant. isOtherMember is true
 // for the ids of all other members. Those ids are removed from the events.
 func (s stream) personalEntries(
-	agg *aggregate.Aggregate, participant string, isOtherMember map[string]bool,
+	agg *aggregate.Aggregate, group *initiative.State, participant string, isOtherMember map[string]bool,
 ) (entries []personalEntry, err error) {
 	ownKeyIDs := aggregate.TextKeyIDs(participant, s.commits)
 	for i, commit := range s.commits {
@@ -161,6 +162,7 @@ func (s stream) personalEntries(
 				ballot.Origin = cmp.Or(ballot.Origin, agg.Decision.Ballots[participant].Origin)
 			}
 
+			clearSidesOfOtherSeats(redactedEvent.ProtoReflect(), group, participant)
 			encoded, err := protojson.Marshal(redactedEvent)
 			if err != nil {
 				return nil, err

@@ -111,13 +111,12 @@ func TestMembersProofLacksAddedSides(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("A bus on Saturdays")
-	server.Do(
-		&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "x1"},
+	server.DoWithFacts(
 		decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.RecordAgreement{
 			Workspace: "dsm", Decision: viewstest.FirstDecisionID, Item: "csm:i1", Wording: viewstest.Sealed("w"),
 			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
 		}),
-		&commandv1.DeclareCapacity{Workspace: "dsm", Initiative: "csm", Participant: "x1", Constituency: "user", Session: "csm:s1"},
+		&eventv1.SidesAdded{Sides: []*eventv1.AddedSide{{Participant: "x1", Constituency: "user"}}},
 	)
 
 	request := &apiv1.WhyRequest{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Who: "p1", AtLeastSequence: server.Seq}

@@ -213,6 +213,14 @@ func (s *Server) Do(bodies ...proto.Message) {
 	}
 }
 
+// DoWithFacts is like Do, and adds facts to the command's commit, as an earlier version did.
+func (s *Server) DoWithFacts(body proto.Message, facts ...proto.Message) {
+	s.t.Helper()
+	s.recorder.addedFacts = facts
+	s.Do(body)
+	s.recorder.addedFacts = nil
+}
+
 // AppendFact stores a participant's event without a command, for an event that only stored logs have.
 func (s *Server) AppendFact(key aggregate.Key, participant string, fact proto.Message) {
 	s.Now = s.Now.Add(time.Minute)
@@ -230,6 +238,7 @@ type recorder struct {
 	feedRules  uint32
 
 	hasSideEffects bool
+	addedFacts     []proto.Message
 }
 
 func newRecorder(t fataler, log *eventlog.Log, workspace string) *recorder {
@@ -268,6 +277,10 @@ func (r *recorder) execute(command *commandv1.Command, now time.Time) (seq uint6
 	if r.hasSideEffects {
 		effects, err = aggregate.SideEffects(agg, command, events, r.load, now)
 		must(r.t, err)
+	}
+
+	for _, fact := range r.addedFacts {
+		events = append(events, eventv1.NewEvent(timestamppb.New(now), fact))
 	}
 
 	seq = r.append(key, command.Actor, events, now)

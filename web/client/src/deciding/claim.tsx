@@ -135,7 +135,7 @@ export function Claim({ desk, dispute }: { desk: Desk; dispute: OpenDisputeViewJ
         <div class="acts">
           {answer !== "yes" && (
             <Act look="main" busy={doing.busy} onClick={() => tell(true)}>
-              {t("web/claim-yes", said)}
+              {t(isCountedTwice(desk, dispute.by) ? "web/claim-yes-once" : "web/claim-yes", said)}
             </Act>
           )}
           {answer !== "no" && (

@@ -8,8 +8,7 @@ import { me } from "../me";
 import { OwnReaders } from "../parts/ownreaders";
 import { type Key, t } from "../words";
 import { choiceName } from "./choicename";
-import { Claim, WrongBallot } from "./claim";
-import { isCountedTwice } from "./claim";
+import { Claim, isCountedTwice, WrongBallot } from "./claim";
 import { type Desk, of, recorderOf } from "./desk";
 import { Own } from "./dispute";
 import { choicesOf } from "./voting";
@@ -69,13 +68,15 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
   return (
     <>
       <p>
-        {isTwice ? t("web/own-vote-twice") : !me.value?.shared && t(sentence, { choice, who: recorderOf(desk, counted) })}{" "}
+        {isTwice
+          ? t("web/own-vote-twice")
+          : !me.value?.shared && t(sentence, { choice, who: recorderOf(desk, counted) })}{" "}
         <Act look="small" expanded={open} onClick={() => show(!open)}>
           {t(isTwice ? "web/own-vote-once" : question)}
         </Act>
       </p>
       <fieldset hidden={!open}>
-        <legend class="h6">{t("web/claim-question")}</legend>
+        <legend class="h6">{t(isTwice ? "web/claim-question-once" : "web/claim-question")}</legend>
         <p>{t("web/claim-how")}</p>
         <OwnReaders named line="web/who-reads-claim" unquoted="web/who-reads-claim-unquoted" />
         <div class="acts">

@@ -37,11 +37,12 @@ export function PrivateStep({ member, unasked, sidesCount, done }: Props) {
   };
   const save = async () => {
     if (asksSide && whom.side) {
-      const side = { workspace, initiative, session, participant, ...sitsFor(whom) };
+      // This is her first answer, so it corrects one that another person guessed for her.
+      const side = { workspace, initiative, session, participant, ...sitsFor(whom), corrects: true };
       await tell("InitiativeService/DeclareCapacity", side);
       await answer(member, { [besideName]: mayShow && shows });
       // Only a declaration reaches the open vote, and the consent must not come first: it could show an earlier side.
-      if (mayShow && shows) await tell("InitiativeService/DeclareCapacity", { ...side, corrects: true });
+      if (mayShow && shows) await tell("InitiativeService/DeclareCapacity", side);
     } else if (agrees !== undefined) {
       await answer(member, { [research]: agrees });
     }

@@ -166,6 +166,13 @@ export declare type ActorJson = {
    * @generated from field: string seat = 121;
    */
   seat?: string;
+
+  /**
+   * Only with an import: its file had the meeting's current version, as on the pages that correct past minutes.
+   *
+   * @generated from field: bool with_version = 3800;
+   */
+  withVersion?: boolean;
 };
 
 /**
