@@ -234,6 +234,11 @@ test("The next meeting begins with the approval of the minutes", async () => {
   await visit("giulia", `${next}/approval`);
   await press("Il gruppo approva il verbale");
   await becomes(() => text(phone), /Approvato in questo incontro/);
+  const isOnScreen = async () => {
+    const { y } = await phone.locator("#state .status").boundingBox();
+    return y >= 0 && y < phone.viewportSize().height;
+  };
+  await becomes(isOnScreen, true, "the phone shows the state of the minutes without scrolling");
   assert.match(await visit("bruno", `${group.path}/minutes`), /Approvato (il |l')/);
 });
 
