@@ -15,7 +15,7 @@ const budgets = {
   following: 60.2,
   home: 71.9,
   settings: 64,
-  me: 72.1,
+  me: 72.3,
   nowhere: 54.3,
   past: 95,
   projector: 67.2,

@@ -71,17 +71,6 @@ func (n *node) childNodes() []*node {
 	return n.children
 }
 
-// texts returns the text nodes of a tree, in the order of the file.
-func (n *node) texts() (found []*node) {
-	if n != nil && n.kind == textNode {
-		return []*node{n}
-	}
-	for _, child := range n.childNodes() {
-		found = append(found, child.texts()...)
-	}
-	return found
-}
-
 func (n *node) markError() {
 	for ; n != nil && !n.hasError; n = n.parent {
 		n.hasError = true
