@@ -11,7 +11,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -248,9 +250,19 @@ func replay(t *testing.T, transcript string, found *differences, change func(*ac
 
 		change(&recorded)
 		request := source{reader: recorded.Sender, pattern: recorded.Pattern, path: recorded.Path, body: recorded.Body}
-		x.expectSame(request, []*drawnServer{{world: "the recording"}, srv}, []string{recorded.Response, srv.do(recorded)})
+		responses := []string{withoutTracesOfBuild(recorded.Response), withoutTracesOfBuild(srv.do(recorded))}
+		x.expectSame(request, []*drawnServer{{world: "the recording"}, srv}, responses)
 		if recorded.Kind == actionSend {
 			x.lastCommand = recorded.Sender + "'s " + recorded.Path + " " + recorded.Body
 		}
 	}
+}
+
+// tracesOfBuild matches the hash in an asset's name, and a JSON field that is empty, as each new field of the contract is.
+// A zero is not empty, because it differs from an unknown number.
+var tracesOfBuild = regexp.MustCompile(`-[A-Z0-9]{8}\.(js|css)\b|,"\w+":(false|\[\]|"")`)
+
+// withoutTracesOfBuild also drops the space after a comma, which protojson writes in some builds and not in others.
+func withoutTracesOfBuild(response string) string {
+	return tracesOfBuild.ReplaceAllString(strings.ReplaceAll(response, ", ", ","), "")
 }
