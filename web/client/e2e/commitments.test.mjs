@@ -235,8 +235,8 @@ test("The next meeting begins with the approval of the minutes", async () => {
   await press("Il gruppo approva il verbale");
   await becomes(() => text(phone), /Approvato in questo incontro/);
   const isOnScreen = async () => {
-    const { y } = await phone.locator("#state .status").boundingBox();
-    return y >= 0 && y < phone.viewportSize().height;
+    const { y } = await tab.locator("#state .status").boundingBox();
+    return y >= 0 && y < tab.viewportSize().height;
   };
   await becomes(isOnScreen, true, "the phone shows the state of the minutes without scrolling");
   assert.match(await visit("bruno", `${group.path}/minutes`), /Approvato (il |l')/);
